@@ -72,8 +72,7 @@ internal sealed class Plan(int seed, Arguments arguments)
     public int MinInSync => Choices.Has(Scenario switch
     {
         null => OneInSync,
-        Damage => OneInSync with { Percent = 70 },
-        TotalOutages => OneInSync with { Percent = 50 },
+        Damage or TotalOutages => OneInSync with { Percent = 50 },
         _ => OneInSync with { Percent = 0 },
     }) ? 1 : 2;
 
@@ -91,6 +90,7 @@ internal sealed class Plan(int seed, Arguments arguments)
         // Random faults cut the power of a single broker only if it flushes.
         null => Brokers == 1 ? Flush with { Percent = 80 } : Flush,
         PowerCuts => Flush with { Percent = 75, Values = [Choice.On, FlushedTopic, FlushedTopics] },
+        Damage or SingleDamage => Flush with { Percent = 80 },
         _ => Flush with { Percent = 0 },
     });
 }

@@ -1,6 +1,3 @@
-using Compat.Log;
-using Compat.Replication.Metadata;
-using Compat.Replication.Partitions;
 using Compat.Simulation.Choosing;
 using Compat.Simulation.Mishaps;
 using Compat.Simulation.Nodes;
@@ -10,127 +7,156 @@ using Compat.Wire.Messages;
 
 namespace Compat.Simulation.Damage;
 
-/// <summary>One node's disk is damaged. No client may get a wrong answer, and all replicas must be whole again without a command.</summary>
-internal sealed class DamageRun(Plan plan) : WitnessedRun(plan, Settings(plan))
+/// <summary>One of three nodes is damaged. No client may get a wrong answer, and all replicas must be equal again without a command.</summary>
+internal sealed class DamageRun : WitnessedRun
 {
     private const int LateStartMs = 12_000;
-    private const int CheckMs = 500;
     private const int MaxChecks = 40;
-    private const int Elections = 6;
+    private const int ControllerId = 4;
 
-    // Flipped bits have the most variants.
-    private static readonly Choice Kind = new(
-        "harm", 100, [.. Enum.GetNames<Harm>(), .. Enumerable.Repeat(nameof(Harm.WrongChecksum), 6), .. Enumerable.Repeat(nameof(Harm.BrokenHeader), 4)]);
+    private static readonly Choice When = new(
+        "harm-time", 100, [.. Enum.GetNames<Moment>(), .. Enumerable.Repeat(nameof(Moment.AllStopped), 12), .. Enumerable.Repeat(nameof(Moment.Stopped), 6),
+            .. Enumerable.Repeat(nameof(Moment.StoppedLast), 5), .. Enumerable.Repeat(nameof(Moment.Running), 3)]);
 
-    private static readonly Choice When = new("harm-time", 100, Enum.GetNames<Moment>());
-    private static readonly Choice Killed = new("killed", 50);
+    private static readonly Choice LateStart = new("late-start", 50, Enum.GetNames<Late>());
 
-    // One of the whole nodes starts long after the others.
-    private static readonly Choice LateStart = new("late-start", 40);
+    // The brokers are no voters, so that one of them can start and lead alone.
+    private static readonly Choice OwnController = new("own-controller", 25);
+
+    // The damaged node is the preferred leader, and an operator tries to elect it from its start on.
+    private static readonly Choice Preferred = new("preferred", 70);
     private static readonly Choice InterruptedHealing = new("healing-restart", 30);
+    private static readonly Choice LastRestart = new("last-restart", 40);
 
-    private enum Moment
+    private readonly SimulatedBroker? _controller;
+
+    public DamageRun(Plan plan)
+        : base(plan, Settings(plan))
     {
-        Running,
-        Stopped,
-        AllStopped,
+        if (!plan.Choices.Has(OwnController))
+        {
+            return;
+        }
 
-        /// <summary>The others stop first, so the damaged replica is the only one that the controller knows to be whole.</summary>
-        StoppedLast,
+        string[] settings =
+        [
+            .. SimulatedBroker.ClusterSettings(ControllerId, plan), .. Settings(plan), $"log.dirs={SimulatedBroker.FirstDisk}", $"min.insync.replicas={plan.MinInSync}",
+            "process.roles=controller", "listeners=CONTROLLER://:9093",
+        ];
+        _controller = new SimulatedBroker(ControllerId, Context.Timeline, Context.Network, new Random(Random.Next()), Story, settings, _ => false, distort: null)
+        {
+            Repairs = Victim.Repairs,
+            OnExit = (_, reason) => Story.Tell($"node {ControllerId}", reason),
+        };
+        _controller.Start();
     }
 
-    protected override async Task RunMishapAsync()
+    private enum Late
     {
-        Harm harm = Pick<Harm>(Kind);
-        SimulatedBroker victim = Context.Brokers[Random.Next(Context.Brokers.Count)];
-        Vandal vandal = Provoke(victim);
-        await FillAsync(round => AfterRoundAsync(round, victim, vandal, harm));
-        TopicPartition damaged = ChoosePartition(harm);
-        Dictionary<TopicPartition, List<uint>> before = victim.Ready!.Parts.Partitions.All.ToDictionary(each => each.TopicPartition, ChecksumsOf);
-        Func<Task> restart = () => Task.CompletedTask;
-        Moment moment = Pick<Moment>(When);
-        if (harm is Harm.UnfetchedMetadata or Harm.UnfetchedSnapshot)
-        {
-            victim = await LeaveNodeBehindAsync(victim, needsSnapshot: harm == Harm.UnfetchedSnapshot);
-            vandal = Provoke(victim);
-            restart = ReturnAndRestartAsync;
-        }
-        else if (moment == Moment.Running && Vandal.AffectsRunning(harm))
-        {
-            await PrepareRunningAsync(victim, harm, damaged);
-        }
-        else
-        {
-            await PreferAsync(victim, damaged);
-            await EndAsync(victim, moment);
-            restart = () => RestartAsync(victim, harm, moment);
-        }
-
-        vandal.Do(harm, damaged);
-        await WitnessAsync(damaged, () => HealAsync(victim, damaged, restart, before));
-        await CheckCleanupAsync(victim, harm, damaged);
-        await LeadAsync(victim, damaged);
-        await LeadAsync(victim, Payments);
-        await AskAllAsync();
-        await WriteAsync(Payments, 1);
-        await CheckRecordsAsync(Payments);
-        await CheckVoterAsync(victim);
+        Damaged,
+        OneWhole,
+        BothWhole,
     }
 
-    // The metadata log loses only closed segments.
-    private static string[] Settings(Plan plan) =>
+    private SimulatedBroker[] Others => [.. Context.Brokers.Where(broker => broker != Victim)];
+
+    private TopicPartition[] Partitions =>
     [
-        "metadata.log.max.record.bytes.between.snapshots=3000",
-        "metadata.max.retention.bytes=10000",
-        .. plan.Choices.Pick(Kind) == nameof(Harm.UnfetchedSnapshot) ? ["internal.metadata.log.segment.bytes=16384"] : Array.Empty<string>(),
+        .. Context.Brokers.SelectMany(broker => broker.Ready?.Parts.Partitions.All ?? []).Select(replica => replica.TopicPartition)
+            .Where(partition => partition.Topic != Events.Topic).Distinct().OrderBy(partition => partition.ToString(), StringComparer.Ordinal),
     ];
 
-    private static ElectLeadersRequest ElectionOf(TopicPartition partition) => new() { TopicPartitions = [new() { Topic = partition.Topic, Partitions = [partition.Partition] }] };
-
-    // Reading with checksums is also how the broker finds damage that no start has seen.
-    private static List<uint> ChecksumsOf(Partition partition)
+    protected override async Task InterludeAsync()
     {
-        try
+        await UntilInSyncAsync();
+        if (Random.Next(8) == 0)
         {
-            return [.. partition.Log.ReplayBatches(partition.Log.LogStartOffset).Select(batch => batch.Crc)];
+            await CopyAgainAsync(Ledgers[Random.Next(Ledgers.Length)].Partition);
         }
-        catch (LogDamagedException)
-        {
-            return [];
-        }
+
+        await LeadAsync(Context.Brokers[Random.Next(Context.Brokers.Count)], [.. Partitions.Where(_ => Random.Next(2) == 0)]);
     }
 
-    private async Task AfterRoundAsync(int round, SimulatedBroker victim, Vandal vandal, Harm harm)
+    protected override async Task DamageAndCheckAsync()
     {
-        if (round == 2 && harm is (Harm.StoppedCopy or Harm.RunningCopy))
+        Moment moment = ChooseMoment();
+        if (Context.Choices.Has(Preferred))
         {
-            await CopyAsync(victim, vandal, isStopped: harm == Harm.StoppedCopy);
+            await PreferAsync(Victim, Partitions);
         }
 
-        if (Random.Next(2) == 0)
+        Injury injury = Damage(await PrepareAsync(moment));
+        var repairs = new RepairCount(Context);
+        Watch(repairs.Failure);
+        Clients.Start();
+        await HealAsync(injury, moment);
+        await LeadAsync(Victim, Partitions);
+        await AskEagerlyAsync();
+        await LetTombstonesExpireAsync();
+        await RestAsync();
+        await AskVictimAsync();
+
+        // Only a start reads the small files, and what a process has done about the damage must outlast it.
+        if (moment >= Moment.Running || Context.Choices.Has(LastRestart))
         {
-            await LeadAsync(Context.Brokers[Random.Next(Context.Brokers.Count)], Payments);
+            await RestartVictimAsync();
+            await AskVictimAsync();
         }
+
+        await UntilEqualAsync();
+        await CheckRepairsHaveEndedAsync(repairs);
+        await CheckVoterAsync();
     }
 
-    private async Task CopyAsync(SimulatedBroker victim, Vandal vandal, bool isStopped)
+    private static string[] Settings(Plan plan) =>
+    [
+        // The metadata log loses only closed segments.
+        .. plan.Choices.Pick(When) == nameof(Moment.UnfetchedSnapshot) ? ["internal.metadata.log.segment.bytes=16384"] : Array.Empty<string>(),
+        .. plan.Choices.Has(OwnController)
+            ? ["process.roles=broker", $"controller.quorum.voters={ControllerId}@{SimulatedBroker.AddressOf(ControllerId)}:9093", $"listeners=PLAINTEXT://:{SimulationContext.ClientPort}"]
+            : Array.Empty<string>(),
+    ];
+
+    private static long MetadataEndOf(SimulatedBroker node) => new DiskCopy(node.Disk).EndOf(DiskCopy.Metadata);
+
+    private Moment ChooseMoment() => Pick<Moment>(When) switch
     {
-        if (isStopped)
+        >= Moment.Running when IsReturn => Moment.Stopped,
+        > Moment.Running when _controller is not null => Moment.Running,
+        var moment => moment,
+    };
+
+    private async Task<Vandal> PrepareAsync(Moment moment)
+    {
+        if (moment is Moment.UnfetchedSegment or Moment.UnfetchedSnapshot)
         {
-            await StopAsync(victim);
+            Victim = await LeaveNodeBehindAsync(Victim, needsSnapshot: moment == Moment.UnfetchedSnapshot);
+            string suffix = moment == Moment.UnfetchedSnapshot ? ".checkpoint" : DiskCopy.SegmentSuffix;
+            string? newest = new DiskCopy(Victim.Disk).FilesIn(DiskCopy.FolderOf(DiskCopy.Metadata)).LastOrDefault(path => path.EndsWith(suffix, StringComparison.Ordinal));
+            return new Vandal(Context, Victim, Random) { Target = path => path == newest, IsSpared = path => DiskCopy.PartitionOf(path) != DiskCopy.Metadata };
         }
 
-        vandal.Copy();
-        await StartAsync();
-        await UntilAsync(IsInSync, "all replicas were in sync after the copy");
+        if (moment == Moment.Running)
+        {
+            Func<string, bool> isSpared = await RestartUnreadAsync();
+
+            // A coordinator reads its log when it is elected.
+            await LeadAsync(Context.Brokers[Random.Next(Context.Brokers.Count)], Partitions);
+            await PreferAsync(Victim, Partitions);
+            return new Vandal(Context, Victim, Random) { IsSpared = isSpared };
+        }
+
+        await EndNodesAsync(moment);
+        return new Vandal(Context, Victim, Random);
     }
 
     /// <summary>Stops a node and changes the metadata. Returns the active controller.</summary>
     private async Task<SimulatedBroker> LeaveNodeBehindAsync(SimulatedBroker absent, bool needsSnapshot)
     {
         const int MaxChanges = 100;
+        await RestAsync();
         await StopAsync(absent);
-        long fetched = new Vandal(absent, Random, Story).MetadataEnd;
+        long fetched = MetadataEndOf(absent);
         for (int change = 1; change <= MaxChanges; change++)
         {
             // A long value fills the segments quickly.
@@ -138,7 +164,7 @@ internal sealed class DamageRun(Plan plan) : WitnessedRun(plan, Settings(plan))
             await CompleteAsync(Admin.ConfigureAsync(Payments.Topic, "leader.replication.throttled.replicas", replicas), "the metadata had changed");
             await PassAsync(CheckMs);
             SimulatedBroker? active = Context.Brokers.Find(broker => broker.Ready?.Parts.Controller.IsActive == true);
-            if (active is not null && (!needsSnapshot || new Vandal(active, Random, Story).MetadataStart > fetched))
+            if (active is not null && (!needsSnapshot || DiskCopy.OffsetOf(new DiskCopy(active.Disk).SegmentsOf(DiskCopy.Metadata).First()) > fetched))
             {
                 return active;
             }
@@ -147,161 +173,174 @@ internal sealed class DamageRun(Plan plan) : WitnessedRun(plan, Settings(plan))
         throw new SimulationException("the controller has kept its old metadata segments");
     }
 
-    private async Task PrepareRunningAsync(SimulatedBroker victim, Harm harm, TopicPartition damaged)
+    private async Task EndNodesAsync(Moment moment)
     {
-        // A fetch verifies only the headers of the batches that the process has written or served.
-        if (damaged == Payments && harm is (Harm.WrongChecksum or Harm.CutSegment))
+        if (moment == Moment.Stopped)
         {
-            await StopAsync(victim);
-            await StartAsync();
-            await UntilAsync(IsInSync, "all replicas were in sync after the restart");
+            await EndAsync([Victim], areAll: false);
+            return;
         }
 
-        // A coordinator reads its log when it is elected.
-        SimulatedBroker leader = Random.Next(2) == 0 ? victim : Context.Brokers.First(broker => broker != victim);
-        await LeadAsync(leader, damaged);
-        await PreferAsync(victim, damaged);
-    }
-
-    // A controller ends if it has not applied the damaged batch itself yet.
-    private async Task ReturnAndRestartAsync()
-    {
-        Context.Brokers.Single(broker => !broker.IsRunning).Start();
-        await PassAsync(CheckMs);
-        await StartAsync();
-    }
-
-    private async Task HealAsync(SimulatedBroker victim, TopicPartition damaged, Func<Task> restart, Dictionary<TopicPartition, List<uint>> before)
-    {
-        var interruption = new HealingRestart(Context, victim, Random);
-        if (Context.Choices.Has(InterruptedHealing))
+        SimulatedBroker[] others = [.. Others.OrderBy(_ => Random.Next())];
+        if (Exemptions.HasOnlyCopy(Context.Plan, moment))
         {
-            interruption.Arm();
-        }
-
-        await restart();
-
-        // The clients must meet the damage before the comparison of the logs reveals it. The controller may refuse these elections.
-        for (int election = 0; election < Elections; election++)
-        {
-            await CompleteAsync(Application.AskAsync(null, () => ElectionOf(damaged), _ => true), "an election was answered");
+            await RestAsync();
             await PassAsync(CheckMs);
         }
 
-        await UntilWholeAsync(before);
-        interruption.Disarm();
-        await CompleteAsync(interruption.Restarted, "the healing node had restarted");
-        await UntilWholeAsync(before);
-    }
-
-    // Recovery after a kill and the followers of compacted logs keep such files for good.
-    private async Task CheckCleanupAsync(SimulatedBroker victim, Harm harm, TopicPartition damaged)
-    {
-        if (damaged == Payments && harm is (Harm.WrongChecksum or Harm.BrokenHeader) && !Context.Choices.Has(Killed))
-        {
-            await PassAsync(4 * CheckMs);
-            Require(new BrokerFiles(victim).Find($"/{Payments}/").TrueForAll(path => !path.EndsWith(".damaged", StringComparison.Ordinal)), "the healed log has kept .damaged files");
-        }
-    }
-
-    private async Task EndAsync(SimulatedBroker victim, Moment moment)
-    {
-        bool isKilled = Context.Choices.Has(Killed);
-        SimulatedBroker[] others = [.. Context.Brokers.Where(broker => broker != victim).OrderBy(_ => Random.Next())];
         if (moment == Moment.StoppedLast)
         {
             await StopAsync(others[0]);
+            await PassAsync(Random.Next(2 * CheckMs));
 
             // The quorum needs the second node, so it only hands over its partitions.
             await CompleteAsync(others[1].Ready!.Parts.Lifecycle.ShutDownAsync(TimeSpan.FromSeconds(5)), "the second broker had handed over");
         }
 
-        SimulatedBroker[] ending = moment is Moment.AllStopped or Moment.StoppedLast ? [victim, .. others.Where(other => other.IsRunning)] : [victim];
-        foreach (SimulatedBroker broker in ending)
-        {
-            Action end = isKilled ? broker.Kill : () => broker.Stop(isWholeCluster: ending.Length > 1);
-            end();
-        }
-
-        await UntilAsync(() => ending.All(broker => !broker.IsRunning), "the brokers had stopped");
-        await PassAsync(Random.Next(2) == 0 ? 0 : Random.Next(6_000));
+        await EndAsync([.. others.Prepend(Victim).Append(_controller).OfType<SimulatedBroker>().Where(node => node.IsRunning)], areAll: true);
     }
 
-    // Nothing shows that the copy of a running controller is old, so it could elect the one that has stopped first.
-    private async Task StartOthersIfCopyCouldVoteAsync(SimulatedBroker victim, Harm harm, Moment moment)
+    private async Task HealAsync(Injury injury, Moment moment)
     {
-        if (harm != Harm.RunningCopy || moment != Moment.StoppedLast)
+        var interruption = new HealingRestart(Context, Victim, Random);
+        if (Context.Choices.Has(InterruptedHealing))
         {
-            return;
+            interruption.Arm();
         }
 
-        SimulatedBroker[] others = [.. Context.Brokers.Where(broker => broker != victim)];
-        Array.ForEach(others, broker => broker.Start());
-        await UntilAsync(() => others.All(broker => broker.Ready is not null), "the whole nodes were ready");
+        // The controller may refuse these elections.
+        using var healed = new CancellationTokenSource();
+        Watch(Context.Choices.Has(Preferred) ? KeepElectingAsync(healed.Token) : Task.CompletedTask);
+        await StartNodesAsync(injury, moment);
+        await AskEagerlyAsync();
+        await UntilInSyncAsync();
+        interruption.Disarm();
+        await CompleteAsync(interruption.Restarted, "the healing node had restarted");
+        await UntilInSyncAsync();
+        healed.Cancel();
     }
 
-    // A loss that the broker cannot notice is covered only if the other replicas start soon.
-    private async Task RestartAsync(SimulatedBroker victim, Harm harm, Moment moment)
+    private async Task StartNodesAsync(Injury injury, Moment moment)
     {
-        await StartOthersIfCopyCouldVoteAsync(victim, harm, moment);
-        bool isFound = Vandal.IsFoundAtStart(harm) && (!Context.Choices.Has(Killed) || harm is not (Harm.CutSegment or Harm.ZeroedSegment));
-        if (isFound && Context.Choices.Has(LateStart) && Context.Brokers.Where(broker => broker != victim && !broker.IsRunning).ToArray() is [_, _] stopped)
+        _controller?.StartIfStopped();
+        SimulatedBroker[] others = Others;
+        bool hasLaggingVoter = _controller is null && (injury.Harm == Harm.NodeReturn || injury.Partition == DiskCopy.Metadata)
+            && MetadataEndOf(others[0]) != MetadataEndOf(others[1]);
+        if ((hasLaggingVoter || Exemptions.HasOnlyCopy(Context.Plan, moment)) && Exemptions.LooksLikeCrash(injury, Backup))
         {
-            victim.Start();
-            stopped[Random.Next(stopped.Length)].Start();
-            await PassAsync(LateStartMs);
+            Array.ForEach(others, broker => broker.StartIfStopped());
+            await UntilAsync(() => Array.TrueForAll(others, broker => broker.Ready is not null), "the whole nodes were ready");
+        }
+        else if (Context.Choices.Has(LateStart))
+        {
+            SimulatedBroker[] late = Pick<Late>(LateStart) switch
+            {
+                Late.Damaged => [Victim],
+                Late.OneWhole => [others[Random.Next(others.Length)]],
+                _ => others,
+            };
+            await StartEarlyAsync(late);
         }
 
         await StartAsync();
     }
 
-    private async Task UntilWholeAsync(Dictionary<TopicPartition, List<uint>> before)
+    private async Task StartEarlyAsync(SimulatedBroker[] late)
     {
-        for (int checks = 0; FindLoss(before) is { } loss; checks++)
+        foreach (SimulatedBroker broker in Context.Brokers.Except(late).OrderBy(_ => Random.Next()))
         {
-            Require(checks < MaxChecks, loss);
-            await PassAsync(CheckMs);
+            broker.StartIfStopped();
+            await PassAsync(Random.Next(300));
+        }
+
+        if (Array.Exists(late, broker => !broker.IsRunning))
+        {
+            await PassAsync(Random.Next(3) == 0 ? LateStartMs : Random.Next(LateStartMs));
         }
     }
 
-    private string? FindLoss(Dictionary<TopicPartition, List<uint>> before)
+    private async Task KeepElectingAsync(CancellationToken stopping)
     {
-        string[] losses =
-        [
-            .. from broker in Context.Brokers
-               from partition in before.Keys.OrderBy(each => each.ToString(), StringComparer.Ordinal)
-               let replica = ReplicaOf(broker, partition)
-               where replica is null || !HasAll(replica, before[partition])
-               select $"{partition} of node {broker.Id} lacks records: {replica?.Log}",
-        ];
-        return losses.FirstOrDefault() ?? (IsInSync() ? null : "not all replicas are in sync");
+        while (!stopping.IsCancellationRequested)
+        {
+            await Application.AskAsync(null, () => new ElectLeadersRequest { TopicPartitions = null }, _ => true);
+            await Application.Client.PauseAsync(1, CheckMs);
+        }
     }
 
-    // Compaction changes the batches, and the share coordinator deletes old ones. The last checks read what such a log stores.
-    private bool HasAll(Partition replica, List<uint> checksums)
+    // A leader that meets damage resigns, so the questions count only if the damaged node has answered them all.
+    private async Task AskVictimAsync()
     {
-        bool isSame = ChecksumsOf(replica).Take(checksums.Count).SequenceEqual(checksums);
-        bool isCompacted = Context.Brokers.Any(broker =>
-            ReplicaOf(broker, replica.TopicPartition)?.Log is { CleanedOffset: > 0 } or { LogStartOffset: > 0, TopicPartition.Topic: TopicName.ShareGroupState });
-        return isSame || (isCompacted && replica.Log.HasDamage(offset: null) == false);
+        const int MaxRounds = 4;
+        for (int round = 0; round < MaxRounds; round++)
+        {
+            await UntilInSyncAsync();
+            await LeadAsync(Victim, Partitions);
+            await AskAllAsync();
+            if (Leads(Victim, Partitions))
+            {
+                return;
+            }
+        }
+
+        throw new SimulationException($"a repair repeats without end: node {Victim.Id} has given up its leadership {MaxRounds} times");
     }
 
-    // The healed node must be a full voter, so that the cluster survives the loss of another one.
-    private async Task CheckVoterAsync(SimulatedBroker victim)
+    private async Task UntilEqualAsync()
     {
-        SimulatedBroker[] others = [.. Context.Brokers.Where(broker => broker != victim)];
-        (others.FirstOrDefault(broker => broker.Ready!.Parts.Controller.IsActive) ?? others[0]).Kill();
-        await WriteAsync(Payments, 1);
+        for (int checks = 0; FindDifference() is { } difference; checks++)
+        {
+            Require(checks < MaxChecks, $"the replicas stay different: {difference}");
+            await PassAsync(CheckMs);
+        }
+
+        string? FindDifference() => IsInSync() ? EqualReplicas.FindDifference(Context.Brokers, Partitions) : "not all are in sync";
+    }
+
+    private async Task CheckRepairsHaveEndedAsync(RepairCount repairs)
+    {
+        (int Repairs, int DamagedFiles) before = repairs.Now;
+        await PassAsync(3 * CheckMs);
+        (int Repairs, int DamagedFiles) after = repairs.Now;
+        Require(
+            after.Repairs == before.Repairs && after.DamagedFiles <= before.DamagedFiles,
+            $"a repair repeats without end: the truncations and .damaged files of the idle cluster have gone from {before} to {after}");
+        Require(new BrokerFiles(Victim).Find(".replaced.damaged") is [], "the healed log has kept its old segments");
+    }
+
+    // The healed node must be a full voter and replica, so that the cluster survives the loss of another one.
+    private async Task CheckVoterAsync()
+    {
+        (Array.Find(Others, broker => _controller is null && broker.Ready!.Parts.Controller.IsActive) ?? Others[0]).Kill();
+        await CompleteAsync(Clients.All.First().ChangeAsync(), $"{Payments} was written without a third node");
         await CompleteAsync(Admin.ConfigureAsync(Payments.Topic, "retention.ms", "86400000"), "the quorum had a leader without a third node");
-        await CheckRecordsAsync(Payments);
     }
 
-    private async Task LeadAsync(SimulatedBroker broker, TopicPartition partition)
+    private async Task CopyAgainAsync(TopicPartition partition)
     {
-        await PreferAsync(broker, partition);
-        await CompleteAsync(Application.AskAsync(null, () => ElectionOf(partition), _ => ReplicaOf(broker, partition) is { IsLeader: true }), $"node {broker.Id} led {partition}");
+        await CompleteAsync(Admin.ReassignAsync(partition, [.. Others.Select(broker => broker.Id)]), "a replica was removed");
+        await UntilAsync(() => ReplicaOf(Victim, partition) is null, "the removed replica was gone");
+        await PreferAsync(Victim, [partition]);
+        await UntilAsync(() => ReplicaOf(Victim, partition) is not null && IsInSync(), "the added replica was in sync");
     }
 
-    private Task PreferAsync(SimulatedBroker broker, TopicPartition partition) =>
-        CompleteAsync(Admin.ReassignAsync(partition, [broker.Id, .. Context.Brokers.Select(each => each.Id).Where(id => id != broker.Id)]), "the replicas were ordered");
+    private static bool Leads(SimulatedBroker broker, TopicPartition[] partitions) => Array.TrueForAll(partitions, partition => ReplicaOf(broker, partition) is { IsLeader: true });
+
+    private async Task LeadAsync(SimulatedBroker broker, TopicPartition[] partitions)
+    {
+        if (Leads(broker, partitions))
+        {
+            return;
+        }
+
+        await PreferAsync(broker, partitions);
+        Task elections = Application.AskAsync(null, () => new ElectLeadersRequest { TopicPartitions = null }, _ => Leads(broker, partitions));
+        await UntilAsync(() => elections.IsCompleted, () => $"node {broker.Id} led {partitions.FirstOrDefault(partition => !Leads(broker, [partition]))}");
+    }
+
+    private Task PreferAsync(SimulatedBroker broker, TopicPartition[] partitions)
+    {
+        List<int> replicas = [broker.Id, .. Context.Brokers.Select(each => each.Id).Where(id => id != broker.Id)];
+        return CompleteAsync(Task.WhenAll(partitions.Select(partition => Admin.ReassignAsync(partition, replicas))), "the replicas were ordered");
+    }
 }

@@ -1,42 +1,26 @@
 namespace Compat.Simulation.Damage;
 
-/// <summary>What happens to one node's files.</summary>
+/// <summary>What happens to one file of a node, or to its folders.</summary>
 internal enum Harm
 {
-    EmptyDisk,
+    Bit,
+    Byte,
 
-    /// <summary>The directory is put back from a copy that was made while the broker was stopped.</summary>
-    StoppedCopy,
+    /// <summary>A decimal digit becomes another one, so that a text file stays readable.</summary>
+    Digit,
+    Cut,
 
-    /// <summary>The same with a copy of a running broker.</summary>
-    RunningCopy,
-    MissingFolder,
-    ForeignTopicId,
+    /// <summary>A range of bytes becomes zeros.</summary>
+    Zeros,
+    Emptied,
+    Missing,
 
-    /// <summary>The records of a segment are gone, and its indexes stay.</summary>
-    MissingRecords,
-    MissingSegment,
-    CutSegment,
-    ZeroedSegment,
+    /// <summary>The file is missing with all others of its base offset, as a segment with its indexes.</summary>
+    MissingWithSiblings,
 
-    /// <summary>A bit flips in the length or the magic byte of a batch.</summary>
-    BrokenHeader,
+    /// <summary>The folder of one partition returns to the backup. It is missing if the backup lacks it.</summary>
+    FolderReturn,
 
-    /// <summary>A bit flips in the checksum of a batch, or in the bytes that it covers.</summary>
-    WrongChecksum,
-
-    /// <summary>A digit changes in log-start-offset-checkpoint.</summary>
-    StartOffset,
-    MissingTransactionIndex,
-    MissingMetadata,
-    MetadataSegment,
-    MetadataSnapshot,
-
-    /// <summary>A bit flips in a batch of the active controller that another node has yet to fetch.</summary>
-    UnfetchedMetadata,
-
-    /// <summary>The same in a snapshot.</summary>
-    UnfetchedSnapshot,
-    QuorumState,
-    MetaProperties,
+    /// <summary>The whole disk returns to the backup.</summary>
+    NodeReturn,
 }

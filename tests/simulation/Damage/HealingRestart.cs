@@ -13,16 +13,18 @@ internal sealed class HealingRestart(SimulationContext context, SimulatedBroker 
     /// <summary>Completes when the broker runs again. It is complete while no healing has begun.</summary>
     public Task Restarted { get; private set; } = Task.CompletedTask;
 
-    public void Arm() => context.Story.OnTold = line =>
+    public void Arm() => context.Story.OnTold += OnTold;
+
+    public void Disarm() => context.Story.OnTold = (context.Story.OnTold - OnTold)!;
+
+    private void OnTold(string line)
     {
         if (line.Contains(Copying, StringComparison.Ordinal))
         {
             Disarm();
             Restarted = RestartAsync();
         }
-    };
-
-    public void Disarm() => context.Story.OnTold = _ => { };
+    }
 
     private async Task RestartAsync()
     {

@@ -5,60 +5,100 @@ using Compat.Wire;
 
 namespace Compat.Simulation.Damage;
 
-/// <summary>The only broker is damaged. It may lose what the damage covers, but serves no wrong record and gives out no id or epoch twice.</summary>
+/// <summary>The only broker is damaged. It may lose what <see cref="Exemptions"/> allows, and every other answer must stay the same.</summary>
 internal sealed class SingleDamageRun(Plan plan) : WitnessedRun(plan)
 {
-    private const int AskingMs = 2_000;
+    private static readonly Choice WhileRunning = new("harm-running", 10);
 
-    private static readonly Choice Kind = new(
-        "single-harm", 100, nameof(Harm.WrongChecksum), nameof(Harm.WrongChecksum), nameof(Harm.WrongChecksum), nameof(Harm.BrokenHeader),
-        nameof(Harm.BrokenHeader), nameof(Harm.StartOffset), nameof(Harm.MissingTransactionIndex));
+    private bool _mayLackTopics;
 
-    protected override async Task RunMishapAsync()
+    protected override async Task DamageAndCheckAsync()
     {
-        Harm harm = Pick<Harm>(Kind);
-        Vandal vandal = Provoke(Broker);
-        await FillAsync(_ => Task.CompletedTask);
-        TopicPartition damaged = ChoosePartition(harm);
-        AllowLoss(harm, damaged);
-        if (harm != Harm.MissingTransactionIndex)
-        {
-            await StopAsync(Broker);
-        }
+        Uuid[] topicIds = [.. Ledgers.Select(TopicIdOf)];
+        bool isRunning = !IsReturn && Context.Choices.Has(WhileRunning);
+        await (isRunning ? RestAsync() : EndAsync([Victim], areAll: true));
 
-        vandal.Do(harm, damaged);
-        await WitnessAsync(damaged, StartAndServeAsync);
+        // The records that a broker appends to a damaged segment belong to no batch that the damage has hit.
+        var vandal = new Vandal(Context, Victim, Random) { IsSpared = path => isRunning && DiskCopy.IsSegment(path) };
+        Injury injury = Damage(vandal, onRestored: AllowReturn);
+        AllowLoss(injury);
+        var repairs = new RepairCount(Context);
+        Watch(repairs.Failure);
+        await StartAsync();
+        await ResumeAsync(topicIds);
+        await AskEagerlyAsync();
+        await LetTombstonesExpireAsync();
+        await RestAsync();
+        await AskAllAsync();
 
         // What the first process has done about the damage must outlast it.
-        await StopAsync(Broker);
-        await WitnessAsync(damaged, StartAndServeAsync);
+        topicIds = [.. Ledgers.Select(TopicIdOf)];
+        await RestartVictimAsync();
+        await ResumeAsync(topicIds);
+        await LetTombstonesExpireAsync();
+        await RestAsync();
         await AskAllAsync();
-        long[] expected = damaged == Payments ? vandal.CorruptOffsets : [];
-        Require(
-            Records.CorruptOffsets.SetEquals(expected),
-            $"the offsets [{string.Join(", ", expected)}] are corrupt, and consumers get CORRUPT_MESSAGE at [{string.Join(", ", Records.CorruptOffsets.Order())}]");
     }
 
-    private async Task StartAndServeAsync()
+    private void AllowLoss(Injury injury)
     {
-        await StartAsync();
-        await PassAsync(AskingMs);
-    }
+        if (injury.Harm == Harm.NodeReturn)
+        {
+            AllowReturn();
+            return;
+        }
 
-    private void AllowLoss(Harm harm, TopicPartition damaged)
-    {
-        TrimmedLog.MayDeletedReturn = harm == Harm.StartOffset;
-
-        if (harm is not (Harm.WrongChecksum or Harm.BrokenHeader))
+        if (injury.Partition is not { } partition || Exemptions.OfOnlyReplica(injury, Backup, partition) is not { } loss)
         {
             return;
         }
 
-        // A producer whose epoch or last sequence number is lost has to start again.
-        Records.HasTransactions = damaged != Payments && damaged.Topic != TopicName.TransactionState;
-        foreach (Witness witness in Witnesses.Where(witness => witness != TrimmedLog))
+        if (partition == DiskCopy.Metadata || partition.Topic == TopicName.TransactionState)
         {
-            witness.IsLossAllowed = witness.Topic == damaged.Topic;
+            Array.ForEach(Ledgers, ledger => ledger.Allow(Exemptions.OfLostDecision(injury, ledger.Partition)));
         }
+
+        if (partition == DiskCopy.Metadata)
+        {
+            _mayLackTopics = true;
+            Clients.Dismiss(_ => true);
+            return;
+        }
+
+        Array.Find(Ledgers, ledger => ledger.Partition == partition)?.Allow(loss);
+        foreach (Witness witness in Clients.All.Where(witness => witness.Topic == partition.Topic))
+        {
+            witness.IsLossAllowed = true;
+        }
+
+        // A coordinator cannot know of records whose end it has lost without a trace. A share group has records in three topics.
+        bool hasShareGroup = partition == Payments || partition.Topic == TopicName.ConsumerOffsets;
+        Clients.Dismiss(witness => loss.IsReturn && witness is not RecordWitness && (witness.Topic == partition.Topic || (witness is ShareWitness && hasShareGroup)));
     }
+
+    private void AllowReturn()
+    {
+        _mayLackTopics = true;
+        Clients.Dismiss(_ => true);
+        Array.ForEach(Ledgers, ledger => ledger.Allow(new Loss { Since = Backup.TakenAt }));
+    }
+
+    // A topic is lost with the metadata that has created it.
+    private async Task ResumeAsync(Uuid[] topicIds)
+    {
+        if (_mayLackTopics)
+        {
+            _mayLackTopics = false;
+            foreach ((Ledger ledger, _) in Ledgers.Zip(topicIds).Where(pair => TopicIdOf(pair.First) != pair.Second))
+            {
+                ledger.Allow(new Loss { Since = TimeSpan.Zero });
+            }
+
+            await CreateTopicsAsync();
+        }
+
+        Clients.Start();
+    }
+
+    private Uuid TopicIdOf(Ledger ledger) => Victim.Ready!.Parts.Image.Topics.ById.Select(topic => topic.Value).FirstOrDefault(topic => topic.Name == ledger.Partition.Topic)?.Id ?? Uuid.Zero;
 }

@@ -1,231 +1,171 @@
-using System.Globalization;
-using System.Text;
+using Compat.Simulation.Choosing;
 using Compat.Simulation.Mishaps;
 using Compat.Simulation.Nodes;
 using Compat.Simulation.Time;
 using Compat.Wire;
-using Compat.Wire.Records;
 
 namespace Compat.Simulation.Damage;
 
-/// <summary>Damages the files of one broker.</summary>
-internal sealed class Vandal(SimulatedBroker broker, Random random, Story story)
+/// <summary>Lets the seed choose a file or folder from the listing of a node's disk, and damages it.</summary>
+internal sealed class Vandal(SimulationContext context, SimulatedBroker broker, Random random)
 {
-    private const string Metadata = "/__cluster_metadata-0/";
-    private const int MagicPosition = 16;
+    // The last entry of a file often decides more than the others.
+    private const int TailBytes = 80;
+    private const int Digits = 10;
+    private const int BitsPerByte = 8;
 
-    // No checksum covers the offset and the leader epoch, and the broker does not promise to notice their change.
-    private static readonly int[] HeaderPositions = [8, 9, 10, 11, 11, MagicPosition, MagicPosition];
+    // Segments are one kind among more than twenty, but they have the most places that differ in their effect.
+    private static readonly Choice FileKind = new("harm-file", 25, DiskCopy.SegmentSuffix);
+    private static readonly Choice Topic = new("harm-topic", 0, "NAME");
 
-    private readonly BrokerFiles _files = new(broker);
-    private List<(string Path, byte[] Content)> _copy = [];
+    private readonly DiskCopy _before = new(broker.Disk);
 
-    /// <summary>The offsets of the batch in which a bit has flipped.</summary>
-    public long[] CorruptOffsets { get; private set; } = [];
+    /// <summary>Selects the files that may be hit, in place of the choices.</summary>
+    public Func<string, bool>? Target { get; init; }
 
-    /// <summary>The first offset of the broker's metadata log.</summary>
-    public long MetadataStart => OffsetOf(_files.Find(Metadata).First(path => path.EndsWith(".log", StringComparison.Ordinal)));
+    /// <summary>Selects the files that must stay as they are.</summary>
+    public Func<string, bool> IsSpared { get; init; } = _ => false;
 
-    /// <summary>The offset after the broker's metadata log.</summary>
-    public long MetadataEnd => _files.Segments(Metadata) is [.., var last] ? BatchesOf(last)[^1].Batch.NextOffset : OffsetOf(LatestSnapshot());
-
-    /// <summary>Whether a running broker meets the damage through its files. It keeps the others in memory, or never reads them again.</summary>
-    public static bool AffectsRunning(Harm harm) =>
-        harm is Harm.ZeroedSegment or Harm.BrokenHeader or Harm.WrongChecksum or Harm.CutSegment or Harm.MissingTransactionIndex;
-
-    /// <summary>Whether the next start notices the damage without reading every record.</summary>
-    public static bool IsFoundAtStart(Harm harm) => harm is not (Harm.RunningCopy or Harm.BrokenHeader or Harm.WrongChecksum);
-
-    /// <summary>Makes the backup that a later damage puts back.</summary>
-    public void Copy() => _copy = [.. _files.Find("/").Select(path => (path, _files.Read(path)))];
-
-    public void Do(Harm harm, TopicPartition partition)
+    public Injury Do(Harm harm, Backup backup)
     {
-        story.Tell("nemesis", $"{harm} on {broker.Id}, where it has {partition}");
-        string folder = $"/{partition}/";
+        (string path, string description) = harm is Harm.FolderReturn or Harm.NodeReturn ? Return(harm, backup) : Change(harm);
+        var injury = new Injury(harm, path, description, _before, new DiskCopy(broker.Disk));
+        context.Story.Tell("nemesis", $"damages {broker.Id}: {injury}");
+        return injury;
+    }
+
+    /// <summary>The name of a file without its offsets. The metadata's files are kinds of their own, and those of removed logs are one kind.</summary>
+    private static string KindOf(string path)
+    {
+        string name = Path.GetFileName(path).TrimStart("0123456789-".ToCharArray());
+        TopicPartition? partition = DiskCopy.PartitionOf(path);
+        if (partition is null && path.LastIndexOf('/') > SimulatedBroker.FirstDisk.Length)
+        {
+            return "removed";
+        }
+
+        return partition == DiskCopy.Metadata ? $"metadata/{name}" : name;
+    }
+
+    private static bool CanChange(Harm harm, byte[] content) => harm switch
+    {
+        Harm.Missing or Harm.MissingWithSiblings => true,
+        Harm.Digit => Array.Exists(content, IsDigit),
+        _ => content.Length > 0,
+    };
+
+    private static bool IsDigit(byte value) => char.IsAsciiDigit((char)value);
+
+    private static string StemOf(string path) => Path.ChangeExtension(path, null);
+
+    private (string Path, string Description) Return(Harm harm, Backup backup)
+    {
+        string folder = SimulatedBroker.FirstDisk;
+        if (harm == Harm.FolderReturn)
+        {
+            TopicPartition[] partitions = [.. _before.Paths.Where(IsOfChosenTopic).Select(DiskCopy.PartitionOf).OfType<TopicPartition>().Distinct()];
+            folder = DiskCopy.FolderOf(PickFrom(partitions));
+        }
+
+        backup.Files.PutBack(broker.Disk, folder);
+        return (folder, $" to {backup}");
+    }
+
+    private (string Path, string Description) Change(Harm harm)
+    {
+        string path = PickFile(harm);
+        Reach.Mark($"model: damage to {KindOf(path)}");
+        if (harm is Harm.Missing or Harm.MissingWithSiblings)
+        {
+            broker.DeleteFiles(other => other == path || (harm == Harm.MissingWithSiblings && StemOf(other) == StemOf(path) && !IsSpared(other)));
+            return (path, "");
+        }
+
+        byte[] content = [.. _before[path]];
+        int position = harm == Harm.Digit ? PickDigit(content) : PickPosition(content.Length);
+        string description = $" at byte {position} of {content.Length}";
         switch (harm)
         {
-            case Harm.EmptyDisk:
-                broker.ReplaceDisks(areBoth: true);
+            case Harm.Bit:
+                content[position] ^= (byte)(1 << random.Next(BitsPerByte));
                 break;
-            case Harm.StoppedCopy or Harm.RunningCopy:
-                PutBack();
+            case Harm.Byte:
+                content[position] ^= (byte)random.Next(1, byte.MaxValue + 1);
                 break;
-            case Harm.MissingFolder:
-                broker.Disk.DeleteDirectory($"{SimulatedBroker.FirstDisk}/{partition}");
+            case Harm.Digit:
+                content[position] = (byte)('0' + ((content[position] - '0' + random.Next(1, Digits)) % Digits));
                 break;
-            case Harm.ForeignTopicId:
-                _files.Write(Pick($"{folder}partition.metadata"), Encoding.UTF8.GetBytes($"version: 0\ntopic_id: {Uuid.Create(random)}\n"));
+            case Harm.Cut:
+                content = content[..PickCut(path, position)];
+                description = $" to {content.Length} of {_before[path].Length} bytes";
                 break;
-            case Harm.MissingMetadata:
-                broker.Disk.DeleteDirectory(SimulatedBroker.FirstDisk + Metadata.TrimEnd('/'));
-                break;
-            case Harm.MetadataSegment when _files.Segments(Metadata).Count > 0:
-                Spoil(PickSegment(Metadata));
-                break;
-
-            // A node that has just fetched a snapshot has all its metadata there.
-            case Harm.MetadataSegment or Harm.MetadataSnapshot:
-                Spoil(LatestSnapshot());
-                break;
-            case Harm.UnfetchedMetadata when _files.Segments(Metadata).Count > 0:
-                FlipBit(_files.Segments(Metadata)[^1], random.Next(2) == 0 ? Harm.WrongChecksum : Harm.BrokenHeader, among: ^1..);
-                break;
-            case Harm.UnfetchedMetadata or Harm.UnfetchedSnapshot:
-                FlipBit(LatestSnapshot(), Harm.WrongChecksum);
-                break;
-            case Harm.StartOffset:
-                ChangeStartOffset(partition);
-                break;
-            case Harm.MissingTransactionIndex:
-                broker.DeleteFiles(path => path.Contains(folder, StringComparison.Ordinal) && path.EndsWith(".txnindex", StringComparison.Ordinal));
-                break;
-            case Harm.QuorumState:
-                Zero(Pick($"{Metadata}quorum-state"));
-                break;
-            case Harm.MetaProperties:
-                Zero(Pick("/meta.properties"));
+            case Harm.Zeros:
+                Range range = PickRange(position, content.Length);
+                content.AsSpan(range).Clear();
+                description = $" at bytes {range} of {content.Length}";
                 break;
             default:
-                DamageSegment(harm, folder);
+                content = [];
+                description = "";
                 break;
         }
+
+        new BrokerFiles(broker).Write(path, content);
+        return (path, harm is Harm.Bit or Harm.Byte or Harm.Digit ? $"{description}, from 0x{_before[path][position]:x2} to 0x{content[position]:x2}" : description);
     }
 
-    private static long OffsetOf(string path) => long.Parse(Path.GetFileName(path).Split('-', '.')[0], CultureInfo.InvariantCulture);
-
-    private static string? FirstKeyOf(RecordBatch batch)
+    private string PickFile(Harm harm)
     {
-        foreach (Record record in batch.Records())
+        string[] possible = [.. _before.Paths.Where(path => !IsSpared(path) && CanChange(harm, _before[path]))];
+        if (harm == Harm.MissingWithSiblings)
         {
-            return record.Key.IsEmpty || batch.IsControl ? null : Convert.ToHexString(record.Key);
+            possible = Prefer(possible, DiskCopy.IsSegment);
         }
 
-        return null;
-    }
-
-    private void DamageSegment(Harm harm, string folder)
-    {
-        // After a kill, nothing tells of a first or last segment that has gone with all its files.
-        List<string> segments = _files.Segments(folder);
-        string path = harm == Harm.MissingSegment ? segments[1 + random.Next(segments.Count - 2)] : PickSegment(folder);
-        story.Tell("nemesis", $"it is {path}");
-        byte[] content = _files.Read(path);
-        switch (harm)
+        possible = Prefer(possible, Target ?? IsOfChosenTopic);
+        if (Target is null && context.Choices.Pick(FileKind) is { } chosen)
         {
-            case Harm.MissingRecords:
-                broker.Disk.DeleteFile(path);
-                break;
-            case Harm.MissingSegment:
-                broker.DeleteFiles(file => file.StartsWith(path[..^"log".Length], StringComparison.Ordinal));
-                break;
-            case Harm.CutSegment:
-                _files.Write(path, content[..ChooseCut(path, content.Length)]);
-                break;
-            case Harm.ZeroedSegment:
-                Zero(path);
-                break;
-            default:
-                FlipBit(path, harm);
-                break;
+            possible = Prefer(possible, path => KindOf(path) == chosen);
         }
+
+        // Neither the many segments of a log nor the many logs make a kind more likely.
+        IGrouping<string, string> kind = PickFrom([.. possible.GroupBy(KindOf)]);
+        string[] files = [.. PickFrom([.. kind.GroupBy(Path.GetDirectoryName)])];
+        return random.Next(3) == 0 ? files[^1] : PickFrom(files);
     }
 
-    // In a compacted log, only a later timestamp in the index tells a cut between two batches from a gap.
-    private int ChooseCut(string path, int length)
-    {
-        int cut = random.Next(length);
-        ILookup<bool, long> timestamps = BatchesOf(path).ToLookup(each => each.Position < cut, each => each.Batch.MaxTimestamp);
-        bool isBetweenBatches = BatchesOf(path).Any(each => each.Position == cut);
-        return isBetweenBatches && timestamps[true].Any(kept => kept >= timestamps[false].Max()) ? cut + 1 : cut;
-    }
+    // A seed's disk may lack what was asked for, such as a digit in an index.
+    private static string[] Prefer(string[] paths, Func<string, bool> isWanted) => paths.Any(isWanted) ? [.. paths.Where(isWanted)] : paths;
 
-    private void FlipBit(string path, Harm harm, Range? among = null)
-    {
-        (int Position, RecordBatch Batch)[] batches = BatchesOf(path)[among ?? Range.All];
+    private bool IsOfChosenTopic(string path) => context.Choices.Pick(Topic) is not { } topic || DiskCopy.PartitionOf(path)?.Topic == topic;
 
-        // Most records of a coordinator are replaced by later ones, so their loss would change no answer.
-        if (random.Next(4) > 0)
+    private int PickPosition(int length) => random.Next(random.Next(3) == 0 ? Math.Max(0, length - TailBytes) : 0, length);
+
+    private int PickDigit(byte[] content) => PickFrom([.. Enumerable.Range(0, content.Length).Where(position => IsDigit(content[position]))]);
+
+    // A cut between two batches or lines leaves a file that looks whole.
+    private int PickCut(string path, int position)
+    {
+        if (random.Next(2) == 0)
         {
-            batches = [.. batches.GroupBy(each => FirstKeyOf(each.Batch) ?? $"{each.Position}").Select(sameKey => sameKey.Last())];
+            return position;
         }
 
-        (int start, RecordBatch batch) = batches[random.Next(batches.Length)];
-        int position = harm == Harm.BrokenHeader ? HeaderPositions[random.Next(HeaderPositions.Length)] : random.Next(MagicPosition + 1, batch.SizeInBytes);
-        int bit = random.Next(8);
-        story.Tell("nemesis", $"flips bit {bit} of byte {position} in the batch at offset {batch.BaseOffset} of {path}");
-        CorruptOffsets = [.. Enumerable.Sequence(batch.BaseOffset, batch.LastOffset, 1)];
-        byte[] content = _files.Read(path);
-        content[start + position] ^= (byte)(1 << bit);
-        _files.Write(path, content);
-    }
-
-    private (int Position, RecordBatch Batch)[] BatchesOf(string path)
-    {
-        List<(int, RecordBatch)> batches = [];
-        int position = 0;
-        foreach (RecordBatch batch in new RecordBatches(_files.Read(path)))
+        if (DiskCopy.IsSegment(path) && DiskCopy.PartitionOf(path) is { } partition)
         {
-            batches.Add((position, batch));
-            position += batch.SizeInBytes;
+            return _before.BatchesOf(partition).FindLast(batch => batch.Path == path && batch.Position <= position)?.Position ?? position;
         }
 
-        return [.. batches];
+        int lineEnd = _before[path].AsSpan(0, position).LastIndexOf((byte)'\n');
+        return lineEnd < 0 ? position : lineEnd + 1;
     }
 
-    private void ChangeStartOffset(TopicPartition partition)
+    private Range PickRange(int position, int length) => random.Next(3) switch
     {
-        const int Digits = 10;
-        string path = Pick("/log-start-offset-checkpoint");
-        byte[] content = _files.Read(path);
-        byte[] key = Encoding.UTF8.GetBytes($"\n{partition.Topic} {partition.Partition} ");
-        int entry = content.AsSpan().IndexOf(key);
-        if (entry < 0)
-        {
-            throw new SimulationException($"{path} has no entry for {partition}");
-        }
+        0 => 0..length,
+        1 => position..length,
+        _ => position..random.Next(position + 1, length + 1),
+    };
 
-        ref byte digit = ref content[entry + key.Length];
-        digit = (byte)('0' + ((digit - '0' + random.Next(1, Digits)) % Digits));
-        story.Tell("nemesis", $"the start offset becomes {(char)digit}");
-        _files.Write(path, content);
-    }
-
-    private string LatestSnapshot() => _files.Find(Metadata).Last(path => path.EndsWith(".checkpoint", StringComparison.Ordinal));
-
-    private void PutBack()
-    {
-        broker.ReplaceDisks(areBoth: true);
-        foreach ((string path, byte[] content) in _copy)
-        {
-            broker.Disk.CreateDirectory(Path.GetDirectoryName(path)!);
-            _files.Write(path, content);
-        }
-    }
-
-    private void Spoil(string path)
-    {
-        switch (random.Next(3))
-        {
-            case 0:
-                Zero(path);
-                break;
-            case 1:
-                broker.Disk.DeleteFile(path);
-                break;
-            default:
-                _files.Damage(path, RecordBatch.HeaderSize);
-                break;
-        }
-    }
-
-    private void Zero(string path) => _files.Write(path, new byte[_files.Read(path).Length]);
-
-    private string Pick(string text) => _files.Find(text)[0];
-
-    private string PickSegment(string folder)
-    {
-        List<string> segments = _files.Segments(folder);
-        return segments[random.Next(segments.Count)];
-    }
+    private T PickFrom<T>(T[] all) => all.Length > 0 ? all[random.Next(all.Length)] : throw new SimulationException("the disk has nothing that the choices allow to damage");
 }

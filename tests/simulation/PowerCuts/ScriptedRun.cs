@@ -106,14 +106,16 @@ internal abstract class ScriptedRun : ISeedRun
         await requests;
     }
 
-    protected async Task UntilAsync(Func<bool> condition, string what)
+    protected Task UntilAsync(Func<bool> condition, string what) => UntilAsync(condition, () => what);
+
+    protected async Task UntilAsync(Func<bool> condition, Func<string> what)
     {
         TimeSpan end = _timeline.Elapsed + Patience;
         while (!condition())
         {
             if (_timeline.Elapsed >= end || !await _timeline.StepAsync())
             {
-                throw new SimulationException($"{Patience.TotalSeconds} s passed before {what}");
+                throw new SimulationException($"{Patience.TotalSeconds} s passed before {what()}");
             }
 
             await (_failedClient ?? Task.CompletedTask);

@@ -1,7 +1,6 @@
 using Compat.Client.Peers;
-using Compat.Log;
 using Compat.Simulation.Clients;
-using Compat.Simulation.Clients.Transactions;
+using Compat.Simulation.Compaction;
 using Compat.Simulation.PowerCuts;
 using Compat.Wire;
 using Compat.Wire.Messages;
@@ -10,229 +9,250 @@ using FetchedRecords = Compat.Client.Reading.FetchedRecords;
 
 namespace Compat.Simulation.Damage.Witnesses;
 
-/// <summary>Writes to a partition, and checks its records and both its ends. A wrong checksum fails the run, because librdkafka would not notice it.</summary>
-/// <param name="context">The run.</param>
-/// <param name="partition">The partition.</param>
-/// <param name="written">Gets the values that a read_committed consumer must read.</param>
-internal sealed class RecordWitness(SimulationContext context, TopicPartition partition, List<long> written) : Witness(context, partition.Topic)
+/// <summary>Changes a partition, and compares its records, both its ends, its times and its leader epochs with the ledger.</summary>
+internal sealed class RecordWitness : Witness
 {
-    private const int TransactionTimeoutMs = 600_000;
     private const int WholeLogBytes = 1 << 20;
 
-    private readonly SimulationContext _context = context;
-    private readonly Dictionary<long, byte[]> _batches = [];
-    private readonly SortedList<long, long> _acknowledged = [];
-    private readonly HashSet<long> _aborted = [];
-    private TransactionalProducer? _producer;
-    private long _start;
+    // The other questions are about one offset each.
+    private const int BothEnds = 0;
+    private const int WholeLog = 1;
+    private const int FirstOffset = 2;
 
-    public TopicPartition Partition => partition;
+    private readonly SimulationContext _context;
+    private readonly Ledger _ledger;
+    private readonly RecordWriter _writer;
+    private bool _hasProducer;
 
-    /// <summary>Whether changes include transactions.</summary>
-    public bool HasTransactions { get; set; }
-
-    /// <summary>Whether the only copy of the log start offset is damaged. Deleted records may then return, but no others may be hidden.</summary>
-    public bool MayDeletedReturn { get; set; }
-
-    /// <summary>The offsets of the acknowledged records outside of transactions.</summary>
-    public IEnumerable<long> Offsets => _acknowledged.Keys;
-
-    /// <summary>The offsets at which a fetch has got CORRUPT_MESSAGE.</summary>
-    public HashSet<long> CorruptOffsets { get; } = [];
-
-    // One for each offset, and one for the ends.
-    protected override int Questions => (int)(End - _start) + 1;
-
-    private long End => _acknowledged.Keys[^1] + 1;
-
-    /// <summary>Remembers the bytes of a whole log. A fetch would make the broker verify them before they are damaged.</summary>
-    public void Remember(PartitionLog log)
+    public RecordWitness(SimulationContext context, Ledger ledger)
+        : base(context, ledger.Partition.Topic)
     {
-        foreach (RecordBatch batch in log.ReadBatches(log.LogStartOffset))
-        {
-            Check(batch);
-        }
+        _context = context;
+        _ledger = ledger;
+        _writer = new RecordWriter(context, Application, ledger, IsSuccess);
     }
+
+    protected override int Questions => FirstOffset + (int)Math.Max(0, _ledger.End - _ledger.ConfirmedStart);
+
+    protected override int LongestPauseMs => _ledger.IsCompacted ? 300 : 600;
+
+    private TopicPartition Partition => _ledger.Partition;
 
     public override async Task ChangeAsync()
     {
-        if (HasTransactions)
+        if (!_hasProducer)
         {
-            await TransactAsync(isCommit: _aborted.Count > 0 && Client.Random.Next(2) == 0);
+            await _writer.InitAsync();
+            _hasProducer = true;
         }
 
-        await WriteAsync(records: 1);
+        await _writer.ChangeAsync();
     }
 
-    /// <summary>Writes one batch.</summary>
-    public async Task WriteAsync(int records)
-    {
-        long[] values = [.. Enumerable.Range(0, records).Select(_ => _context.NextValue())];
-        long offset = await Application.ProduceAsync(partition, [.. values.Select(value => PartitionReader.Encode(value))], error => IsSuccess(error, $"Produce to {partition}"));
-        Require(_acknowledged.Count == 0 || offset >= End, $"a new record of {partition} gets offset {offset}, which is below an acknowledged one");
-        written.AddRange(values);
-        foreach (long value in values)
-        {
-            _acknowledged.Add(offset++, value);
-        }
-    }
-
-    public async Task DeleteBeforeAsync(long offset)
-    {
-        await Application.DeleteRecordsAsync(partition, offset);
-        _start = offset;
-    }
-
-    /// <summary>Checks the batches of a response whose size limit has cut none off.</summary>
-    public List<RecordBatch> CheckBatches(ReadOnlyMemory<byte> rest)
-    {
-        List<RecordBatch> batches = [];
-        while (!rest.IsEmpty)
-        {
-            bool isWhole = RecordBatch.TryReadSize(rest.Span, out int size) && size >= RecordBatch.HeaderSize && size <= rest.Length;
-            Require(isWhole, $"the last {rest.Length} fetched bytes of {partition} are no batch");
-            batches.Add(new RecordBatch(rest[..size]));
-            Check(batches[^1]);
-            rest = rest[size..];
-        }
-
-        return batches;
-    }
+    protected override int PickQuestion() => Client.Random.Next(3) == 0 ? Client.Random.Next(FirstOffset) : base.PickQuestion();
 
     protected override async Task<bool> AskAsync(int question)
     {
-        long offset = _start + question;
-        int leader = await Client.FindLeaderAsync(partition.Topic, partition.Partition);
+        long offset = _ledger.ConfirmedStart + question - FirstOffset;
+        int leader = await Client.FindLeaderAsync(Partition.Topic, Partition.Partition);
         bool isAnswered;
         try
         {
-            isAnswered = offset < End ? await FetchAsync(leader, offset) : await ListEndsAsync(leader);
+            isAnswered = await (question switch
+            {
+                BothEnds => ListEndsAsync(leader),
+                WholeLog => ReadAllAsync(leader),
+                _ => AskAboutAsync(leader, offset),
+            });
         }
         catch (WireFormatException malformed)
         {
-            throw new Time.SimulationException($"wrong answer: node {leader} serves malformed records from offset {offset} of {partition}: {malformed.Message}");
+            throw new Time.SimulationException($"wrong answer: a wrong batch is served: node {leader} has malformed records in {Partition}: {malformed.Message}");
         }
 
         if (!isAnswered)
         {
-            await Client.RefreshAsync(partition.Topic);
+            await Client.RefreshAsync(Partition.Topic);
         }
 
         return isAnswered;
     }
 
-    private static List<(long Offset, long Value)> RecordsOf(RecordBatch batch)
+    private async Task<bool> ListEndsAsync(int leader)
     {
-        List<(long, long)> records = [];
-        foreach (Record record in batch.Records())
+        long confirmedEnd = _ledger.End;
+        if (await ListStartAsync(leader) is null || await ListAsync(leader, Application.Latest) is not (ErrorCode.None, var end, _))
         {
-            records.Add((record.Offset, BitConverter.ToInt64(record.Value)));
+            return false;
         }
 
-        return records;
+        Require(end >= Math.Min(confirmedEnd, _ledger.End) || MayBeDeposed(), $"a record is missing: {Partition} was acknowledged up to offset {confirmedEnd}, and ends at {end} on node {leader}");
+        return true;
     }
 
-    private async Task TransactAsync(bool isCommit)
+    private async Task<long?> ListStartAsync(int leader)
     {
-        _producer ??= await Application.InitAsync($"writer-of-{partition}", isNewProtocol: Client.Random.Next(2) == 0, TransactionTimeoutMs);
-        long value = _context.NextValue();
-        ICollection<long> outcome = isCommit ? written : _aborted;
-        outcome.Add(value);
-        Application.Check(await _producer.WriteAsync(partition.Topic, partition.Partition, [PartitionReader.Encode(value)], TimeSpan.FromMinutes(1)));
-        Application.Check((await _producer.EndAsync(isCommit)).Error);
-    }
-
-    private void Check(RecordBatch batch)
-    {
-        string name = $"the batch at offset {batch.BaseOffset} of {partition}";
-        if (_batches.TryGetValue(batch.BaseOffset, out byte[]? known))
+        long confirmed = _ledger.ConfirmedStart;
+        if (await ListAsync(leader, Application.Earliest) is not (ErrorCode.None, var start, _))
         {
-            Require(batch.Memory.Span.SequenceEqual(known), $"{name} has other bytes than before");
+            return null;
         }
 
-        Require(batch.Magic == RecordBatch.CurrentMagic && batch.IsCrcValid(), $"{name} is corrupt");
-        _batches[batch.BaseOffset] = batch.Memory.ToArray();
-        foreach ((long offset, long value) in batch.IsControl ? [] : RecordsOf(batch))
-        {
-            Require(_acknowledged.GetValueOrDefault(offset, value) == value, $"{name} has another value than was acknowledged");
-        }
+        Require(start >= confirmed, $"a deleted record returns: {Partition} was deleted below offset {confirmed}, and begins at {start} on node {leader}");
+        SentRecord? lost = _ledger.RequiredIn(new OffsetRange(0, start), isCommitted: false).FirstOrDefault();
+        Require(lost is null, $"a record is missing: {Partition} begins at offset {start} on node {leader}, after {lost}");
+        return start;
     }
 
-    private async Task<bool> FetchAsync(int leader, long offset)
+    private async Task<bool> ReadAllAsync(int leader)
     {
-        bool isCommitted = Client.Random.Next(4) > 0;
-        var wanted = new FetchRequest.FetchPartition { Partition = partition.Partition, FetchOffset = offset, PartitionMaxBytes = WholeLogBytes };
+        TimeSpan began = _context.Timeline.Elapsed;
+        long end = _ledger.End;
+        if (await ListStartAsync(leader) is not { } position)
+        {
+            return false;
+        }
+
+        List<StoredRecord> records = [];
+        bool isWhole = true;
+        while (position < end && await FetchAsync(leader, position, isCommitted: true, WholeLogBytes) is { } fetched)
+        {
+            records.AddRange(fetched.Records ?? []);
+            isWhole &= fetched.Records is not null;
+            position = fetched.Next;
+        }
+
+        if (isWhole)
+        {
+            _ledger.CheckTable(records, position, _context.Timeline.Elapsed - began);
+        }
+
+        return position >= end;
+    }
+
+    private async Task<bool> AskAboutAsync(int leader, long offset)
+    {
+        if (await FetchAsync(leader, offset, isCommitted: Client.Random.Next(4) > 0, Client.Random.Next(8) == 0 ? WholeLogBytes : 1) is null)
+        {
+            return false;
+        }
+
+        if (RequiredAt(offset)?.Seen is not var (timestampMs, leaderEpoch) || _ledger.AllowsRefusal(offset, isCommitted: false))
+        {
+            return true;
+        }
+
+        return await (Client.Random.Next(2) == 0 ? SearchTimeAsync(leader, offset, timestampMs) : FindEpochEndAsync(leader, offset, leaderEpoch));
+    }
+
+    private async Task<bool> SearchTimeAsync(int leader, long offset, long timestampMs)
+    {
+        (ErrorCode error, long found, long foundMs) = await ListAsync(leader, timestampMs);
+        if (error != ErrorCode.None)
+        {
+            return error == ErrorCode.CorruptMessage;
+        }
+
+        bool isRight = found >= 0 && found <= offset && foundMs >= timestampMs;
+        Require(isRight || RequiredAt(offset) is null || MayBeDeposed(), $"a search by time fails: node {leader} finds offset {found} of {Partition} for the time of offset {offset}");
+        return true;
+    }
+
+    // A consumer that has read the record would take an earlier end for a truncation.
+    private async Task<bool> FindEpochEndAsync(int leader, long offset, int leaderEpoch)
+    {
+        var request = new OffsetForLeaderEpochRequest
+        {
+            ReplicaId = -1,
+            Topics = [new() { Topic = Partition.Topic, Partitions = [new() { Partition = Partition.Partition, LeaderEpoch = leaderEpoch }] }],
+        };
+        using PeerResult<OffsetForLeaderEpochResponse> answer = await Client.AskAsync(leader, ClusterClient.Request(request));
+        if (!answer.IsAnswered || !IsSuccess(answer.Response.Topics[0].Partitions[0].ErrorCode, $"OffsetForLeaderEpoch of {Partition}"))
+        {
+            return false;
+        }
+
+        long end = answer.Response.Topics[0].Partitions[0].EndOffset;
+        Require(
+            end > offset || RequiredAt(offset) is null || _ledger.HasLoss || MayBeDeposed(),
+            $"an epoch ends too early: offset {offset} of {Partition} has leader epoch {leaderEpoch}, which ends at {end} on node {leader}");
+        return true;
+    }
+
+    /// <summary>Returns the visible records and the next offset; no records if the offset is rightly refused, and null if the fetch must be repeated.</summary>
+    private async Task<(List<StoredRecord>? Records, long Next)?> FetchAsync(int leader, long offset, bool isCommitted, int maxBytes)
+    {
+        var wanted = new FetchRequest.FetchPartition { Partition = Partition.Partition, FetchOffset = offset, PartitionMaxBytes = maxBytes };
         var request = new FetchRequest
         {
             IsolationLevel = (sbyte)(isCommitted ? 1 : 0),
-            Topics = [new() { Topic = partition.Topic, TopicId = Client.TopicId(partition.Topic), Partitions = [wanted] }],
+            Topics = [new() { Topic = Partition.Topic, TopicId = Client.TopicId(Partition.Topic), Partitions = [wanted] }],
         };
-        string what = $"Fetch from offset {offset} of {partition} on node {leader}";
+        string what = $"the {(isCommitted ? "read_committed" : "read_uncommitted")} fetch from offset {offset} of {Partition} on node {leader}";
         using PeerResult<FetchResponse> answer = await Client.AskAsync(leader, ClusterClient.Request(request));
         if (!answer.IsAnswered || !IsSuccess(answer.Response.ErrorCode, what))
         {
-            return false;
+            return null;
         }
 
         FetchResponse.PartitionData data = answer.Response.Responses[0].Partitions[0];
-        if (data.ErrorCode == ErrorCode.OffsetOutOfRange && MayBeDeposed())
+        switch (data.ErrorCode)
         {
-            return false;
+            case ErrorCode.OffsetOutOfRange when _ledger.MayBeGone(offset) || offset >= _ledger.End:
+                return (null, offset + 1);
+            case ErrorCode.OffsetOutOfRange:
+                Require(MayBeDeposed(), $"a record is missing: {what} is out of range");
+                return null;
+            case ErrorCode.CorruptMessage:
+                Require(_ledger.AllowsRefusal(offset, isCommitted), $"a whole record is refused: {what} gets CORRUPT_MESSAGE");
+                return (null, offset + 1);
+            default:
+                return IsSuccess(data.ErrorCode, what) ? Take(data, offset, isCommitted, what) : null;
         }
+    }
 
-        if (!IsSuccess(data.ErrorCode, what))
-        {
-            return IsFinal(data.ErrorCode, offset);
-        }
-
-        List<RecordBatch> batches = CheckBatches(data.Records.Memory);
+    private (List<StoredRecord>? Records, long Next)? Take(FetchResponse.PartitionData data, long offset, bool isCommitted, string what)
+    {
         long next = offset;
-        foreach (RecordBatch batch in batches)
+        foreach (RecordBatch batch in _ledger.Check(data.Records.Memory))
         {
-            Require(batch.BaseOffset <= next && next <= batch.LastOffset, $"{what} has offset {batch.BaseOffset} in place of {next}");
+            bool mayHaveGap = _ledger.IsCompacted || _ledger.HasLoss;
+            Require(next <= batch.LastOffset, $"a wrong batch is served: {what} has offset {batch.BaseOffset} in place of {next}");
+            Require(mayHaveGap || batch.BaseOffset <= next, $"a record is missing: {what} has offset {batch.BaseOffset} in place of {next}");
             next = batch.NextOffset;
         }
 
-        if (isCommitted)
+        if (next == offset)
         {
-            IEnumerable<long> committed = batches.Where(batch => !batch.IsControl && !_aborted.Contains(RecordsOf(batch)[0].Value)).Select(batch => batch.BaseOffset);
-            Require(new FetchedRecords(partition, offset, data).Batches.Select(batch => batch.BaseOffset).SequenceEqual(committed), $"{what} names the wrong aborted transactions");
+            LastRetry = $"{what} was empty, with the high watermark {data.HighWatermark} and the last stable offset {data.LastStableOffset}";
+            return null;
         }
 
-        return batches.Count > 0;
+        List<StoredRecord> visible = [.. new FetchedRecords(Partition, offset, data).Batches.SelectMany(batch => StoredBatch.Of(batch).Records).Where(record => record.Offset >= offset)];
+        _ledger.CheckVisible(visible, new OffsetRange(offset, next), isCommitted, what);
+        return (visible, next);
     }
 
-    private bool IsFinal(ErrorCode error, long offset)
-    {
-        if (error == ErrorCode.CorruptMessage)
-        {
-            CorruptOffsets.Add(offset);
-        }
-
-        return error == ErrorCode.CorruptMessage;
-    }
-
-    private async Task<bool> ListEndsAsync(int leader)
-    {
-        long confirmedEnd = End;
-        long? start = await ListAsync(leader, Application.Earliest);
-        Require(start is null || start == _start || (MayDeletedReturn && start < _start), $"{partition} begins at offset {_start}, and node {leader} says {start}");
-        long? end = await ListAsync(leader, Application.Latest);
-        Require(end is null || end >= confirmedEnd || MayBeDeposed(), $"{partition} was acknowledged up to offset {confirmedEnd}, and ends at {end} on node {leader}");
-        return start is not null && end is not null;
-    }
-
-    private async Task<long?> ListAsync(int leader, long timestamp)
+    private async Task<(ErrorCode Error, long Offset, long TimestampMs)> ListAsync(int leader, long timestamp)
     {
         var request = new ListOffsetsRequest
         {
             ReplicaId = -1,
-            Topics = [new() { Name = partition.Topic, Partitions = [new() { PartitionIndex = partition.Partition, Timestamp = timestamp }] }],
+            Topics = [new() { Name = Partition.Topic, Partitions = [new() { PartitionIndex = Partition.Partition, Timestamp = timestamp }] }],
         };
         using PeerResult<ListOffsetsResponse> answer = await Client.AskAsync(leader, ClusterClient.Request(request));
-        return answer.IsAnswered && answer.Response.Topics[0].Partitions[0] is var found && IsSuccess(found.ErrorCode, $"ListOffsets of {partition}") ? found.Offset : null;
+        if (!answer.IsAnswered)
+        {
+            return (ErrorCode.NetworkException, -1, -1);
+        }
+
+        ListOffsetsResponse.ListOffsetsPartitionResponse found = answer.Response.Topics[0].Partitions[0];
+        IsSuccess(found.ErrorCode, $"ListOffsets of {Partition}");
+        return (found.ErrorCode, found.Offset, found.Timestamp);
     }
 
+    private SentRecord? RequiredAt(long offset) => _ledger.RequiredIn(new OffsetRange(offset, offset + 1), isCommitted: false).FirstOrDefault();
+
     // This client sends no leader epoch, so it can reach a former leader that lacks the successor's records.
-    private bool MayBeDeposed() => Client.IsBehind(partition.Topic, partition.Partition);
+    private bool MayBeDeposed() => Client.IsBehind(Partition.Topic, Partition.Partition);
 }

@@ -7,21 +7,26 @@ using Compat.Wire.Messages;
 namespace Compat.Simulation.Damage.Witnesses;
 
 /// <summary>A share group gets the stored bytes and no accepted record again. Its start offset never falls, and passes no record that it has not got.</summary>
-internal sealed class ShareWitness(SimulationContext context, RecordWitness records) : Witness(context, TopicName.ShareGroupState)
+internal sealed class ShareWitness(SimulationContext context, Ledger records) : Witness(context, TopicName.ShareGroupState)
 {
     private readonly HashSet<long> _delivered = [];
     private readonly HashSet<long> _accepted = [];
     private long _start;
+    private bool _hasStart;
 
-    protected override int Questions => 1;
+    protected override int Questions => _hasStart ? 1 : 0;
 
     private TopicPartition Partition => records.Partition;
-
-    public Task InitializeAsync() => new ShareSessionClient(Application).InitializeAsync(Partition);
 
     // One batch at a time, so that the group still has old records to read after the damage.
     public override async Task ChangeAsync()
     {
+        if (!_hasStart)
+        {
+            await new ShareSessionClient(Application).InitializeAsync(Partition);
+            _hasStart = true;
+        }
+
         (List<long> offsets, bool isAccepted) = await new ShareSessionClient(Application).ReadAsync(Partition, maxRecords: 1, Check);
         if (isAccepted)
         {
@@ -45,9 +50,9 @@ internal sealed class ShareWitness(SimulationContext context, RecordWitness reco
             return false;
         }
 
-        Require(start >= _start || IsLossAllowed, $"the start offset of the share group was {_start} and is {start}");
+        Require(start >= _start || IsLossAllowed || records.HasLoss, $"the start offset of the share group was {_start} and is {start}");
         long[] skipped = [.. records.Offsets.Where(offset => offset < start && !_delivered.Contains(offset))];
-        Require(skipped is [] || IsLossAllowed || records.IsLossAllowed, $"the share group starts at offset {start} and never got {string.Join(", ", skipped)}");
+        Require(skipped is [] || IsLossAllowed || records.HasLoss, $"the share group starts at offset {start} and never got {string.Join(", ", skipped)}");
         _start = start;
         return true;
     }
@@ -57,15 +62,15 @@ internal sealed class ShareWitness(SimulationContext context, RecordWitness reco
         IsSuccess(response.ErrorCode, "ShareFetch");
         foreach (ShareFetchResponse.PartitionData data in response.Responses.SelectMany(topic => topic.Partitions))
         {
-            if ((data.ErrorCode == ErrorCode.CorruptMessage && records.IsLossAllowed) || !IsSuccess(data.ErrorCode, $"ShareFetch of {Partition}"))
+            if ((data.ErrorCode == ErrorCode.CorruptMessage && records.HasLoss) || !IsSuccess(data.ErrorCode, $"ShareFetch of {Partition}"))
             {
                 continue;
             }
 
-            records.CheckBatches(data.Records.Memory);
+            records.Check(data.Records.Memory);
             foreach (long offset in data.AcquiredRecords.SelectMany(range => Enumerable.Sequence(range.FirstOffset, range.LastOffset, 1)))
             {
-                Require(!_accepted.Contains(offset) || IsLossAllowed, $"the share group has accepted offset {offset} and gets it again");
+                Require(!_accepted.Contains(offset) || IsLossAllowed || records.HasLoss, $"the share group has accepted offset {offset} and gets it again");
                 _delivered.Add(offset);
             }
         }

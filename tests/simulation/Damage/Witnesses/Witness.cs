@@ -15,6 +15,12 @@ internal abstract class Witness(SimulationContext context, string topic)
     /// <summary>Whether the only replica of <see cref="Topic"/> is damaged. An answer may then lack what is lost, but must invent nothing.</summary>
     public bool IsLossAllowed { get; set; }
 
+    /// <summary>Whether to ask every few milliseconds. A replica may serve its damage only for that long.</summary>
+    public bool IsEager { get; set; }
+
+    /// <summary>The last request that had to be repeated, and why.</summary>
+    public string? LastRetry { get; protected set; }
+
     protected Application Application { get; } = new(context);
 
     protected ClusterClient Client => Application.Client;
@@ -22,13 +28,18 @@ internal abstract class Witness(SimulationContext context, string topic)
     /// <summary>The number of things to ask for.</summary>
     protected abstract int Questions { get; }
 
-    /// <summary>Makes one more change. It replaces no earlier one, because that would hide its loss.</summary>
+    protected virtual int LongestPauseMs => 1_500;
+
+    /// <summary>Makes one more change.</summary>
     public abstract Task ChangeAsync();
 
     /// <summary>Asks and changes side by side, so that a change that waits stops no question.</summary>
-    /// <param name="isEager">Whether to ask every few milliseconds. A replica may serve its damage only for that long.</param>
+    /// <param name="isAsking">False for changes only. A fetch makes the broker verify its records, so none precedes the damage.</param>
     /// <param name="stopping">Ends both after their current request.</param>
-    public Task[] Start(bool isEager, CancellationToken stopping) => [KeepAskingAsync(isEager, stopping), KeepChangingAsync(stopping)];
+    public Task[] Start(Func<bool> isAsking, CancellationToken stopping) => [KeepAskingAsync(isAsking, stopping), KeepChangingAsync(stopping)];
+
+    /// <summary>Ends the client's process. Its tasks never complete.</summary>
+    public void Kill() => Client.Kill();
 
     /// <summary>Repeats every question until it has an answer.</summary>
     public async Task AskAllAsync()
@@ -42,7 +53,7 @@ internal abstract class Witness(SimulationContext context, string topic)
         }
     }
 
-    protected static void Require(bool condition, string failure)
+    public static void Require(bool condition, string failure)
     {
         if (!condition)
         {
@@ -53,20 +64,31 @@ internal abstract class Witness(SimulationContext context, string topic)
     /// <summary>Asks once and checks the answer. Returns false after a retriable error.</summary>
     protected abstract Task<bool> AskAsync(int question);
 
+    protected virtual int PickQuestion() => Client.Random.Next(Questions);
+
     /// <summary>Fails the run for an error that would reach the application. Consumers do not retry after CORRUPT_MESSAGE.</summary>
     protected bool IsSuccess(ErrorCode error, string request)
     {
         bool isAllowed = error == ErrorCode.CorruptMessage ? IsLossAllowed : error is ErrorCode.None or ErrorCode.ConcurrentTransactions || error.IsRetriable();
         Require(isAllowed, $"{request} failed with {error}");
+        if (error != ErrorCode.None)
+        {
+            LastRetry = $"{request} failed with {error}";
+        }
+
         return error == ErrorCode.None;
     }
 
-    private async Task KeepAskingAsync(bool isEager, CancellationToken stopping)
+    private async Task KeepAskingAsync(Func<bool> isAsking, CancellationToken stopping)
     {
-        for (int count = Client.Random.Next(Questions); !stopping.IsCancellationRequested; count++)
+        while (!stopping.IsCancellationRequested)
         {
-            await AskAsync(count % Questions);
-            await Client.PauseAsync(1, isEager ? 10 : 300);
+            if (isAsking() && Questions > 0)
+            {
+                await AskAsync(PickQuestion());
+            }
+
+            await Client.PauseAsync(1, IsEager ? 20 : 400);
         }
     }
 
@@ -74,8 +96,8 @@ internal abstract class Witness(SimulationContext context, string topic)
     {
         while (!stopping.IsCancellationRequested)
         {
-            await Client.PauseAsync(50, 1_500);
             await ChangeAsync();
+            await Client.PauseAsync(1, LongestPauseMs);
         }
     }
 }
