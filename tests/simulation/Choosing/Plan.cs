@@ -5,9 +5,15 @@ internal sealed class Plan(int seed, Arguments arguments)
 {
     /// <summary>A scripted scenario. The other seeds have random faults.</summary>
     public static readonly Choice Script = new(
-        "scenario", 25, PowerCuts, PowerCuts, PowerCuts, PowerCuts, FalseAlarms, Lossless, TornTransactions, TornTransactions,
-        DiskMishaps, DiskMishaps, CoordinatorMishaps, CoordinatorMishaps, ClusterMishaps, Damage, Damage, Damage, Damage, Damage, DoubleDamage,
-        TotalOutages, TotalOutages, TotalOutages, Damage, SingleDamage, SingleDamage);
+        "scenario",
+        45,
+        [
+            PowerCuts, PowerCuts, PowerCuts, PowerCuts, FalseAlarms, Lossless, TornTransactions, TornTransactions, DiskMishaps, DiskMishaps,
+            CoordinatorMishaps, CoordinatorMishaps, ClusterMishaps, DoubleDamage, TotalOutages, TotalOutages, TotalOutages,
+
+            // They have the most variants. A seed with one broker takes a third of the time.
+            .. Enumerable.Repeat(Damage, 16), .. Enumerable.Repeat(SingleDamage, 15),
+        ]);
 
     /// <summary>A quarter of the seeds have one broker, and a tenth have five. The others have three.</summary>
     public static readonly Choice Size = new("brokers", 35, "1", "1", "1", "1", "1", "5", "5");

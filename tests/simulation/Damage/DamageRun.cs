@@ -18,10 +18,10 @@ internal sealed class DamageRun : WitnessedRun
         "harm-time", 100, [.. Enum.GetNames<Moment>(), .. Enumerable.Repeat(nameof(Moment.AllStopped), 12), .. Enumerable.Repeat(nameof(Moment.Stopped), 6),
             .. Enumerable.Repeat(nameof(Moment.StoppedLast), 5), .. Enumerable.Repeat(nameof(Moment.Running), 3)]);
 
-    private static readonly Choice LateStart = new("late-start", 50, Enum.GetNames<Late>());
+    private static readonly Choice LateStart = new("late-start", 60, [.. Enum.GetNames<Late>(), nameof(Late.BothWhole)]);
 
     // The brokers are no voters, so that one of them can start and lead alone.
-    private static readonly Choice OwnController = new("own-controller", 25);
+    private static readonly Choice OwnController = new("own-controller", 35);
 
     // The damaged node is the preferred leader, and an operator tries to elect it from its start on.
     private static readonly Choice Preferred = new("preferred", 70);

@@ -47,7 +47,7 @@ internal static class Exemptions
         // No other copy has what came after the backup. A transaction without its marker looks like one whose coordinator has lost its beginning.
         if (injury.Harm == Harm.FolderReturn)
         {
-            return new Loss { Since = backup.TakenAt, Undecided = FindOpenTransaction(injury.After.BatchesOf(partition), long.MaxValue) };
+            return new Loss { Since = backup.TakenAt, Undecided = FindOpenTransaction(injury.After.BatchesOf(partition), long.MaxValue) ?? default };
         }
 
         if (injury.FindHitBatches() is not [var first, ..] hit)
@@ -62,7 +62,7 @@ internal static class Exemptions
         if (LooksLikeCrash(injury, backup))
         {
             Reach.Mark("model: damage above the recovery point may end a log");
-            return new Loss { Hit = new(from, long.MaxValue), Undecided = FindOpenTransaction(all, from) };
+            return new Loss { Hit = new(from, long.MaxValue), Undecided = FindOpenTransaction(all, from) ?? default };
         }
 
         // The hit batches are gone. A contradiction between two headers does not show which one is wrong, and each hit batch may have been a marker.
@@ -78,7 +78,7 @@ internal static class Exemptions
 
     /// <summary>Only the coordinator's log has a decision until the markers are written. If that log loses records, an open transaction may abort.</summary>
     public static Loss OfLostDecision(Injury injury, TopicPartition partition) =>
-        new() { Undecided = FindOpenTransaction(injury.Before.BatchesOf(partition), long.MaxValue) };
+        new() { Undecided = FindOpenTransaction(injury.Before.BatchesOf(partition), long.MaxValue) ?? default };
 
     /// <summary>The records of a transaction that is open at an offset. Each partition has one transactional producer at a time.</summary>
     private static OffsetRange? FindOpenTransaction(List<PlacedBatch> log, long offset)

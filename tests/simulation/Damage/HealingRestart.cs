@@ -33,12 +33,13 @@ internal sealed class HealingRestart(SimulationContext context, SimulatedBroker 
         Reach.Mark("model: a restart interrupts a healing");
         context.Story.Tell("nemesis", $"restarts {victim.Id} during its healing");
         Action end = victim.Ready is null || random.Next(2) == 0 ? victim.Kill : victim.Stop;
+        int starts = victim.Starts;
         end();
         do
         {
             await PauseAsync(maxMs: 500);
         }
-        while (victim.Serving is not null);
+        while (victim.IsRunning && victim.Starts == starts);
         victim.StartIfStopped();
     }
 

@@ -16,5 +16,14 @@ internal sealed record Injury(Harm Harm, string Path, string Description, DiskCo
     /// <summary>The batches of <see cref="Partition"/> that have changed or are gone.</summary>
     public List<PlacedBatch> FindHitBatches() => Partition is { } partition ? Before.BatchesOf(partition).FindAll(batch => !After.Has(batch)) : [];
 
-    public override string ToString() => $"{Harm} of {Path}{Description}";
+    public override string ToString()
+    {
+        if (Harm == Harm.FolderReturn || FindHitBatches() is not [var first, ..] hit)
+        {
+            return $"{Harm} of {Path}{Description}";
+        }
+
+        string markers = hit.Exists(placed => placed.Batch.IsControl) ? ", with a marker" : "";
+        return $"{Harm} of {Path}{Description} (batch at byte {first.Position}, offsets {first.Batch.BaseOffset} to {hit[^1].Batch.LastOffset}{markers})";
+    }
 }

@@ -66,7 +66,9 @@ internal sealed class SingleDamageRun(Plan plan) : WitnessedRun(plan)
         }
 
         Array.Find(Ledgers, ledger => ledger.Partition == partition)?.Allow(loss);
-        foreach (Witness witness in Clients.All.Where(witness => witness.Topic == partition.Topic))
+
+        // A group moves back if the records that it has committed are lost.
+        foreach (Witness witness in Clients.All.Where(witness => witness.Topic == partition.Topic || (witness is OffsetWitness && partition == Payments)))
         {
             witness.IsLossAllowed = true;
         }

@@ -34,12 +34,13 @@ internal sealed class Vandal(SimulationContext context, SimulatedBroker broker, 
         return injury;
     }
 
-    /// <summary>The name of a file without its offsets. The metadata's files are kinds of their own, and those of removed logs are one kind.</summary>
+    /// <summary>The name of a file without its offsets. The metadata's files are kinds of their own, and those of removed logs and segments are one kind.</summary>
     private static string KindOf(string path)
     {
-        string name = Path.GetFileName(path).TrimStart("0123456789-".ToCharArray());
+        string name = Path.GetFileName(path).TrimStart([.. "0123456789-"]);
         TopicPartition? partition = DiskCopy.PartitionOf(path);
-        if (partition is null && path.LastIndexOf('/') > SimulatedBroker.FirstDisk.Length)
+        bool isOfRemovedLog = partition is null && path.LastIndexOf('/') > SimulatedBroker.FirstDisk.Length;
+        if (isOfRemovedLog || (name.StartsWith('.') && name.EndsWith(".deleted", StringComparison.Ordinal)))
         {
             return "removed";
         }
@@ -93,7 +94,9 @@ internal sealed class Vandal(SimulationContext context, SimulatedBroker broker, 
                 content[position] ^= (byte)random.Next(1, byte.MaxValue + 1);
                 break;
             case Harm.Digit:
-                content[position] = (byte)('0' + ((content[position] - '0' + random.Next(1, Digits)) % Digits));
+                // A number that is almost right passes the most checks.
+                int step = PickFrom([1, 1, Digits - 1, random.Next(1, Digits), random.Next(1, Digits)]);
+                content[position] = (byte)('0' + ((content[position] - '0' + step) % Digits));
                 break;
             case Harm.Cut:
                 content = content[..PickCut(path, position)];

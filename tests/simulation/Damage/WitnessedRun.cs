@@ -29,7 +29,7 @@ internal abstract class WitnessedRun : MishapRun
     private const int CompactionsMs = 2_500;
 
     private static readonly Choice Kind = new(
-        "harm", 100, [.. Enum.GetNames<Harm>(), nameof(Harm.Bit), nameof(Harm.Bit), nameof(Harm.Digit), nameof(Harm.Digit), nameof(Harm.FolderReturn), nameof(Harm.NodeReturn)]);
+        "harm", 100, [.. Enum.GetNames<Harm>(), nameof(Harm.Bit), nameof(Harm.Bit), nameof(Harm.Digit), nameof(Harm.Digit), nameof(Harm.FolderReturn), nameof(Harm.NodeReturn), nameof(Harm.NodeReturn)]);
 
     private static readonly Choice End = new("ending", 100, Enum.GetNames<Ending>());
     private static readonly Choice Copy = new(
@@ -38,6 +38,7 @@ internal abstract class WitnessedRun : MishapRun
     // The node has had an earlier run.
     private static readonly Choice Restarted = new("restarted", 40);
     private static readonly Choice DeleteRetentionMs = new("tombstone-ms", 100, "300", "300", "1500");
+    private static readonly Choice Idle = new("idle-log", 50);
 
     // By default, the recovery points are stored once a minute.
     private static readonly Choice EarlyCheckpoints = new("early-checkpoints", 60);
@@ -105,6 +106,8 @@ internal abstract class WitnessedRun : MishapRun
 
     protected bool IsReturn => Harm is Harm.FolderReturn or Harm.NodeReturn;
 
+    private Ledger Trimmed => Ledgers.Single(ledger => ledger.IsTrimmed);
+
     public static Partition? ReplicaOf(SimulatedBroker broker, TopicPartition partition) =>
         broker.Ready is { } ready && ready.Parts.Partitions.TryGet(partition, out Partition? replica) ? replica : null;
 
@@ -142,7 +145,7 @@ internal abstract class WitnessedRun : MishapRun
             Configs =
             [
                 new() { Name = "cleanup.policy", Value = "compact" },
-                new() { Name = "segment.ms", Value = "500" },
+                new() { Name = "segment.ms", Value = Random.Next(3) == 0 ? "1500" : "500" },
                 new() { Name = "min.cleanable.dirty.ratio", Value = "0.01" },
             ],
         };
@@ -208,6 +211,7 @@ internal abstract class WitnessedRun : MishapRun
         Array.ForEach(eager, witness => witness.IsEager = true);
         await PassAsync(EagerMs);
         Array.ForEach(eager, witness => witness.IsEager = false);
+        Trimmed.IsIdle = false;
     }
 
     /// <summary>The clients go on until the cleaners have removed the tombstones of this moment.</summary>
@@ -262,6 +266,7 @@ internal abstract class WitnessedRun : MishapRun
         Clients.Start();
         await PassPartOfFillAsync();
         await InterludeAsync();
+        Trimmed.IsIdle = Context.Choices.Has(Idle);
         await PassPartOfFillAsync();
         bool isCopied = Pick<CopyTime>(Copy) == CopyTime.Stopped;
         if (isCopied || Context.Choices.Has(Restarted))

@@ -21,6 +21,9 @@ internal sealed class Ledger(TopicPartition partition, TimeSpan? deleteRetention
     /// <summary>Whether its writer also deletes records.</summary>
     public bool IsTrimmed { get; init; }
 
+    /// <summary>Whether its writer only deletes records, so that an older copy of the log has the same end.</summary>
+    public bool IsIdle { get; set; }
+
     /// <summary>The offset of the last confirmed DeleteRecords.</summary>
     public long ConfirmedStart { get; set; }
 
@@ -60,12 +63,22 @@ internal sealed class Ledger(TopicPartition partition, TimeSpan? deleteRetention
             record.MayBeLost |= record.Offset is not { } offset || loss.Hit.Contains(offset) || IsUndecided(record, offset) || IsLater(record);
         }
 
-        bool IsUndecided(SentRecord record, long offset) => record.Transaction is not null && loss.Undecided?.Contains(offset) == true;
+        bool IsUndecided(SentRecord record, long offset) => record.Transaction is not null && loss.Undecided.Contains(offset);
 
         bool IsLater(SentRecord record) => (record.Transaction is { } transaction ? transaction.EndedAt ?? TimeSpan.MaxValue : record.AcknowledgedAt) > loss.Since;
     }
 
-    public bool AllowsRefusal(long offset, bool isCommitted) => _losses.Exists(loss => loss.AllowsRefusal(offset, isCommitted));
+    /// <summary>Whether a fetch may get CORRUPT_MESSAGE. In a compacted log, it can reach the damage across a gap.</summary>
+    public bool AllowsRefusal(long offset, bool isCommitted)
+    {
+        long last = offset;
+        if (IsCompacted && HasLoss)
+        {
+            last = RequiredIn(new OffsetRange(offset, long.MaxValue), isCommitted).FirstOrDefault()?.Offset ?? long.MaxValue;
+        }
+
+        return _losses.Exists(loss => loss.AllowsRefusal(offset, last, isCommitted));
+    }
 
     /// <summary>Whether the log may begin after an offset.</summary>
     public bool MayBeGone(long offset) => offset < RequestedStart || _losses.Exists(loss => loss.Hit.Contains(offset));

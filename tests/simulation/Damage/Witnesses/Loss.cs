@@ -16,11 +16,15 @@ internal sealed record Loss
     public OffsetRange Unknown { get; init; }
 
     /// <summary>The transaction at these offsets may abort, or be refused to read_committed.</summary>
-    public OffsetRange? Undecided { get; init; }
+    public OffsetRange Undecided { get; init; }
 
     /// <summary>Whether the log may end earlier, so that its producers and share groups know more than it does.</summary>
     public bool IsReturn => Since is not null || Hit.To == long.MaxValue;
 
-    public bool AllowsRefusal(long offset, bool isCommitted) =>
-        Hit.Contains(offset) || Suspect.Contains(offset) || (isCommitted && (Unknown.Contains(offset) || Undecided?.Contains(offset) == true));
+    /// <summary>Whether it covers any offset from the first to the last.</summary>
+    public bool AllowsRefusal(long first, long last, bool isCommitted)
+    {
+        OffsetRange[] ranges = isCommitted ? [Hit, Suspect, Unknown, Undecided] : [Hit, Suspect];
+        return Array.Exists(ranges, range => range.From <= last && first < range.To);
+    }
 }

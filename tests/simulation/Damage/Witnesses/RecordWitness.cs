@@ -19,7 +19,6 @@ internal sealed class RecordWitness : Witness
     private const int WholeLog = 1;
     private const int FirstOffset = 2;
 
-    private readonly SimulationContext _context;
     private readonly Ledger _ledger;
     private readonly RecordWriter _writer;
     private bool _hasProducer;
@@ -27,7 +26,6 @@ internal sealed class RecordWitness : Witness
     public RecordWitness(SimulationContext context, Ledger ledger)
         : base(context, ledger.Partition.Topic)
     {
-        _context = context;
         _ledger = ledger;
         _writer = new RecordWriter(context, Application, ledger, IsSuccess);
     }
@@ -106,7 +104,7 @@ internal sealed class RecordWitness : Witness
 
     private async Task<bool> ReadAllAsync(int leader)
     {
-        TimeSpan began = _context.Timeline.Elapsed;
+        TimeSpan began = Context.Timeline.Elapsed;
         long end = _ledger.End;
         if (await ListStartAsync(leader) is not { } position)
         {
@@ -124,7 +122,7 @@ internal sealed class RecordWitness : Witness
 
         if (isWhole)
         {
-            _ledger.CheckTable(records, position, _context.Timeline.Elapsed - began);
+            _ledger.CheckTable(records, position, Context.Timeline.Elapsed - began);
         }
 
         return position >= end;

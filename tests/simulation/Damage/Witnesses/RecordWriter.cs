@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Text;
-using Compat.Client.Peers;
 using Compat.Simulation.Clients;
 using Compat.Simulation.Clients.Transactions;
 using Compat.Simulation.PowerCuts;
@@ -20,7 +19,6 @@ internal sealed class RecordWriter(SimulationContext context, Application applic
     private const int TransactionTimeoutMs = 600_000;
     private const int RequestTimeoutMs = 3_000;
     private const int MostRecords = 3;
-    private const int MostKeptOffsets = 12;
     private const int LongestOpenMs = 300;
 
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
@@ -35,6 +33,7 @@ internal sealed class RecordWriter(SimulationContext context, Application applic
 
     public Task ChangeAsync() => Random.Next(5) switch
     {
+        _ when ledger.IsIdle => DeleteAsync(),
         0 when ledger.IsTrimmed => DeleteAsync(),
         0 or 1 or 2 => WriteAsync(),
         _ => TransactAsync(),
@@ -127,27 +126,31 @@ internal sealed class RecordWriter(SimulationContext context, Application applic
         return error;
     }
 
-    // One attempt, because the offset may no longer exist after a loss. It often lies within a batch, where only a checkpoint knows it.
+    // The offset often lies within a batch, where only a checkpoint knows it. It may be beyond the end after a loss.
     private async Task DeleteAsync()
     {
-        long offset = ledger.End - Random.Next(MostKeptOffsets);
-        if (offset <= ledger.ConfirmedStart)
+        long kept = ledger.End - ledger.ConfirmedStart;
+        if (kept <= 0)
         {
             return;
         }
 
-        int leader = await Client.FindLeaderAsync(Partition.Topic, Partition.Partition, again: true);
+        long offset = ledger.ConfirmedStart + 1 + Random.NextInt64(ledger.IsIdle ? 1 + (kept / 4) : kept);
         ledger.RequestedStart = Math.Max(ledger.RequestedStart, offset);
-        using PeerResult<DeleteRecordsResponse> answer = await Client.AskAsync(leader, ClusterClient.Request(new DeleteRecordsRequest
+        var request = new DeleteRecordsRequest
         {
             TimeoutMs = RequestTimeoutMs,
             Topics = [new() { Name = Partition.Topic, Partitions = [new() { PartitionIndex = Partition.Partition, Offset = offset }] }],
-        }));
-        if (answer.IsAnswered && answer.Response.Topics[0].Partitions[0].ErrorCode == ErrorCode.None)
+        };
+        DeleteRecordsResponse deleted = await application.AskAsync(
+            Partition, () => request, response => ErrorOf(response) == ErrorCode.OffsetOutOfRange || isSuccess(ErrorOf(response), $"DeleteRecords of {Partition}"));
+        if (ErrorOf(deleted) == ErrorCode.None)
         {
             ledger.ConfirmedStart = offset;
             context.Story.Tell("client", $"has deleted {Partition} below offset {offset}");
         }
+
+        static ErrorCode ErrorOf(DeleteRecordsResponse response) => response.Topics[0].Partitions[0].ErrorCode;
     }
 
     private SentRecord[] NextRecords(SentTransaction? transaction) => [.. Enumerable.Range(0, 1 + Random.Next(MostRecords)).Select(_ => NextRecord(transaction))];

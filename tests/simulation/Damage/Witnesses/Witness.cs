@@ -21,6 +21,8 @@ internal abstract class Witness(SimulationContext context, string topic)
     /// <summary>The last request that had to be repeated, and why.</summary>
     public string? LastRetry { get; protected set; }
 
+    protected SimulationContext Context { get; } = context;
+
     protected Application Application { get; } = new(context);
 
     protected ClusterClient Client => Application.Client;
