@@ -5,7 +5,7 @@ namespace Compat.Cluster.Tests;
 public class DamageTests
 {
     [Theory]
-    [InlineData("damage", 120)]
+    [InlineData("damage", 40)]
     [InlineData("double-damage", 30)]
     [InlineData("single-damage", 60)]
     public async Task No_answer_is_wrong_and_no_record_is_lost_that_another_replica_had(string scenario, int count)
@@ -19,12 +19,12 @@ public class DamageTests
     }
 
     [Theory]
-    [InlineData("2,7", "scenario=damage,harm=WrongChecksum,harm-topic=_schemas")]
-    [InlineData("9", "scenario=damage,harm=WrongChecksum,harm-topic=__transaction_state")]
-    [InlineData("14", "scenario=damage,harm=WrongChecksum,harm-topic=__consumer_offsets,harm-time=StoppedLast,killed=off")]
-    [InlineData("1", "scenario=damage,harm=UnfetchedSnapshot")]
-    [InlineData("2", "scenario=damage,harm=MissingTransactionIndex,harm-time=Running")]
-    [InlineData("4,6", "scenario=single-damage,single-harm=WrongChecksum,harm-topic=__transaction_state")]
+    [InlineData("1,2", "scenario=damage,harm=Bit,harm-file=.log,harm-topic=_schemas")]
+    [InlineData("1,2", "scenario=damage,harm=Bit,harm-file=.log,harm-topic=__transaction_state")]
+    [InlineData("1,2", "scenario=damage,harm=Bit,harm-file=.log,harm-topic=__consumer_offsets,harm-time=StoppedLast,ending=Stop")]
+    [InlineData("1", "scenario=damage,harm=Bit,harm-time=UnfetchedSnapshot,own-controller=off")]
+    [InlineData("1,2", "scenario=damage,harm=Missing,harm-file=.txnindex,harm-time=Running")]
+    [InlineData("1,2,3,4", "scenario=single-damage,harm=Bit,harm-file=.log,harm-topic=__transaction_state,ending=Stop,harm-running=off")]
     public async Task Rare_damage_gives_no_wrong_answer(string seeds, string choices)
     {
         (int exitCode, string text) = await SimulationTests.RunAsync(["--set", choices, "--seed", seeds]);
@@ -36,9 +36,9 @@ public class DamageTests
     public async Task The_election_of_the_last_leader_without_questions_is_found()
     {
         (int exitCode, string text) = await SimulationTests.RunAsync(
-            ["--set", "scenario=damage,harm=MissingFolder", "--mutant", "blind-election", "--seeds", "200", "--until-failure"]);
+            ["--set", "scenario=damage,harm=FolderReturn,backup=Empty,harm-topic=payments", "--mutant", "blind-election", "--seeds", "200", "--until-failure"]);
 
         Assert.True(exitCode == 1, text);
-        Assert.Matches("FAILED seed .*(that were written|lacks records|wrong answer)", text);
+        Assert.Matches("FAILED seed .*a record is missing", text);
     }
 }

@@ -132,7 +132,8 @@ internal sealed class DamageRun : WitnessedRun
         {
             Victim = await LeaveNodeBehindAsync(Victim, needsSnapshot: moment == Moment.UnfetchedSnapshot);
             string suffix = moment == Moment.UnfetchedSnapshot ? ".checkpoint" : DiskCopy.SegmentSuffix;
-            string? newest = new DiskCopy(Victim.Disk).FilesIn(DiskCopy.FolderOf(DiskCopy.Metadata)).LastOrDefault(path => path.EndsWith(suffix, StringComparison.Ordinal));
+            IEnumerable<string> files = new DiskCopy(Victim.Disk).FilesIn(DiskCopy.FolderOf(DiskCopy.Metadata));
+            string? newest = files.LastOrDefault(path => path.EndsWith(suffix, StringComparison.Ordinal));
             return new Vandal(Context, Victim, Random) { Target = path => path == newest, IsSpared = path => DiskCopy.PartitionOf(path) != DiskCopy.Metadata };
         }
 

@@ -1,7 +1,9 @@
+using System.Buffers.Binary;
 using System.Globalization;
 using System.Text;
 using Compat.Log.Tests.Faults;
 using Compat.Platform.Files;
+using Compat.Replication.Metadata;
 using Compat.Simulation.Nodes;
 using Compat.Wire;
 using Compat.Wire.Records;
@@ -24,7 +26,7 @@ internal sealed class DiskCopy
 
     public DiskCopy(SimulatedDisk disk) => Add(disk, Root);
 
-    public static TopicPartition Metadata { get; } = new(Replication.Metadata.TopicName.ClusterMetadata, 0);
+    public static TopicPartition Metadata { get; } = new(TopicName.ClusterMetadata, 0);
 
     /// <summary>The paths of all files, in order.</summary>
     public IEnumerable<string> Paths => _files.Keys;
@@ -92,7 +94,7 @@ internal sealed class DiskCopy
             return null;
         }
 
-        long size = LengthAt + sizeof(int) + (long)System.Buffers.Binary.BinaryPrimitives.ReadInt32BigEndian(rest.Span[LengthAt..]);
+        long size = LengthAt + sizeof(int) + (long)BinaryPrimitives.ReadInt32BigEndian(rest.Span[LengthAt..]);
         if (size < RecordBatch.HeaderSize || size > rest.Length)
         {
             return null;

@@ -12,12 +12,21 @@ internal static class Exemptions
     /// <summary>Without flushes, a power failure of all nodes loses records without any damage. The nodes are killed instead.</summary>
     public static bool MayAllLosePower(Plan plan) => plan.IsFlushed;
 
+    /// <summary>A torn write in the only transaction log may hide later epochs, so its transactional ids get new producer ids.</summary>
+    public static bool MayHaveTornWrite(SimulationContext context) => context is { Brokers.Count: 1, Story.HasLostPower: true };
+
     /// <summary>With min.insync.replicas=1, the last replica acknowledges records that have no second copy. Clients rest while the others are away.</summary>
     public static bool HasOnlyCopy(Plan plan, Moment moment) => plan.MinInSync == 1 && moment == Moment.StoppedLast;
 
-    /// <summary>A process sends the batches that it has written without reading them, and the client verifies the checksum. They stay whole while it runs.</summary>
-    public static bool IsSentUnread(SimulatedBroker broker, string path, long startedMs) =>
-        DiskCopy.IsSegment(path) && DiskCopy.PartitionOf(path)?.Topic.StartsWith('_') == false && broker.Disk.LastModifiedMs(path) >= startedMs;
+    /// <summary>
+    /// A process sends the batches that it has written without reading them, and the client verifies the checksum. They stay whole while it runs. So do
+    /// all segments of a running single broker, whose later appends would be lost with the hit batches.
+    /// </summary>
+    public static bool IsInUse(SimulationContext context, SimulatedBroker broker, string path, long startedMs)
+    {
+        bool isOfClients = DiskCopy.PartitionOf(path)?.Topic.StartsWith('_') == false;
+        return DiskCopy.IsSegment(path) && (context.Brokers.Count == 1 || (isOfClients && broker.Disk.LastModifiedMs(path) >= startedMs));
+    }
 
     /// <summary>
     /// An ordinary crash could have left the same disk, so only a node that has the lost records can tell. The whole nodes start first if the others
@@ -83,7 +92,8 @@ internal static class Exemptions
     /// <summary>The records of a transaction that is open at an offset. Each partition has one transactional producer at a time.</summary>
     private static OffsetRange? FindOpenTransaction(List<PlacedBatch> log, long offset)
     {
-        RecordBatch[] open = [.. log.Select(placed => placed.Batch).Where(batch => batch.IsTransactional && batch.LastOffset < offset).Reverse().TakeWhile(batch => !batch.IsControl)];
+        IEnumerable<RecordBatch> earlier = log.Select(placed => placed.Batch).Where(batch => batch.IsTransactional && batch.LastOffset < offset);
+        RecordBatch[] open = [.. earlier.Reverse().TakeWhile(batch => !batch.IsControl)];
         return open is [] ? null : new OffsetRange(open[^1].BaseOffset, open[0].NextOffset);
     }
 

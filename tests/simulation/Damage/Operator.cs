@@ -97,7 +97,7 @@ internal sealed partial class Operator(SimulationContext context, SimulatedBroke
         Tell($"truncates {segment} to {length} bytes");
         var files = new BrokerFiles(victim);
         files.Write(segment, files.Read(segment)[..length]);
-        victim.DeleteFiles(path => DiskCopy.IsSegment(path) && DiskCopy.PartitionOf(path) == DiskCopy.Metadata && string.CompareOrdinal(path, segment) > 0, SimulatedBroker.FirstDisk);
+        victim.DeleteFiles(path => DiskCopy.IsSegment(path) && string.CompareOrdinal(path, segment) > 0, DiskCopy.FolderOf(DiskCopy.Metadata));
     }
 
     private void Tell(string what)

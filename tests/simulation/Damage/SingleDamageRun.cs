@@ -17,9 +17,7 @@ internal sealed class SingleDamageRun(Plan plan) : WitnessedRun(plan)
         Uuid[] topicIds = [.. Ledgers.Select(TopicIdOf)];
         bool isRunning = !IsReturn && Context.Choices.Has(WhileRunning);
         await (isRunning ? RestAsync() : EndAsync([Victim], areAll: true));
-
-        // The records that a broker appends to a damaged segment belong to no batch that the damage has hit.
-        var vandal = new Vandal(Context, Victim, Random) { IsSpared = path => isRunning && DiskCopy.IsSegment(path) };
+        var vandal = new Vandal(Context, Victim, Random) { IsSpared = path => isRunning && Exemptions.IsInUse(Context, Victim, path, startedMs: 0) };
         Injury injury = Damage(vandal, onRestored: AllowReturn);
         AllowLoss(injury);
         var repairs = new RepairCount(Context);
@@ -102,5 +100,5 @@ internal sealed class SingleDamageRun(Plan plan) : WitnessedRun(plan)
         Clients.Start();
     }
 
-    private Uuid TopicIdOf(Ledger ledger) => Victim.Ready!.Parts.Image.Topics.ById.Select(topic => topic.Value).FirstOrDefault(topic => topic.Name == ledger.Partition.Topic)?.Id ?? Uuid.Zero;
+    private Uuid TopicIdOf(Ledger ledger) => Victim.Ready!.Parts.Image.Topics.TryGet(ledger.Partition.Topic, out TopicImage? topic) ? topic.Id : Uuid.Zero;
 }

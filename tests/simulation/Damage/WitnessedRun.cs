@@ -29,7 +29,12 @@ internal abstract class WitnessedRun : MishapRun
     private const int CompactionsMs = 2_500;
 
     private static readonly Choice Kind = new(
-        "harm", 100, [.. Enum.GetNames<Harm>(), nameof(Harm.Bit), nameof(Harm.Bit), nameof(Harm.Digit), nameof(Harm.Digit), nameof(Harm.FolderReturn), nameof(Harm.NodeReturn), nameof(Harm.NodeReturn)]);
+        "harm",
+        100,
+        [
+            .. Enum.GetNames<Harm>(), nameof(Harm.Bit), nameof(Harm.Bit), nameof(Harm.Digit), nameof(Harm.Digit), nameof(Harm.FolderReturn), nameof(Harm.NodeReturn),
+            nameof(Harm.NodeReturn),
+        ]);
 
     private static readonly Choice End = new("ending", 100, Enum.GetNames<Ending>());
     private static readonly Choice Copy = new(
@@ -149,8 +154,9 @@ internal abstract class WitnessedRun : MishapRun
                 new() { Name = "min.cleanable.dirty.ratio", Value = "0.01" },
             ],
         };
+        var request = new CreateTopicsRequest { TimeoutMs = 3_000, Topics = [table] };
         await CompleteAsync(
-            Application.AskAsync(null, () => new CreateTopicsRequest { TimeoutMs = 3_000, Topics = [table] }, response => response.Topics[0].ErrorCode is ErrorCode.None or ErrorCode.TopicAlreadyExists),
+            Application.AskAsync(null, () => request, response => response.Topics[0].ErrorCode is ErrorCode.None or ErrorCode.TopicAlreadyExists),
             "the compacted topic was created");
         await CompleteAsync(Application.CreateAsync(Payments.Topic, Context.Brokers.Count, isFlushed: true), $"{Payments.Topic} was created");
 
@@ -189,7 +195,7 @@ internal abstract class WitnessedRun : MishapRun
         long startedMs = (Timeline.Beginning + Context.Timeline.Elapsed).ToUnixTimeMilliseconds();
         await StartAsync();
         await UntilInSyncAsync();
-        return path => Exemptions.IsSentUnread(Victim, path, startedMs);
+        return path => Exemptions.IsInUse(Context, Victim, path, startedMs);
     }
 
     /// <summary>Damages the victim. From then on, the clients ask questions and an operator attends.</summary>

@@ -70,8 +70,8 @@ internal sealed class EpochWitness(SimulationContext context) : Witness(context,
             return false;
         }
 
-        // A new producer id does not fence the holder of the former one. A single broker also gives one after an ordinary torn write.
-        bool mayBeNew = IsLossAllowed || Context is { Brokers.Count: 1, Story.HasLostPower: true };
+        // A new producer id does not fence the holder of the former one.
+        bool mayBeNew = IsLossAllowed || Exemptions.MayHaveTornWrite(Context);
         bool isKnown = _latest.TryGetValue(name, out (long Id, short Epoch) former);
         Require(!isKnown || (given.Id == former.Id ? given.Epoch > former.Epoch : mayBeNew), $"{name} had the producer id and epoch {former} and gets {given}");
         if (!isKnown || given.Id != former.Id)

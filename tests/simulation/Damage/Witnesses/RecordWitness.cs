@@ -84,7 +84,9 @@ internal sealed class RecordWitness : Witness
             return false;
         }
 
-        Require(end >= Math.Min(confirmedEnd, _ledger.End) || MayBeDeposed(), $"a record is missing: {Partition} was acknowledged up to offset {confirmedEnd}, and ends at {end} on node {leader}");
+        Require(
+            end >= Math.Min(confirmedEnd, _ledger.End) || MayBeDeposed(),
+            $"a record is missing: {Partition} was acknowledged up to offset {confirmedEnd}, and ends at {end} on node {leader}");
         return true;
     }
 
@@ -152,7 +154,9 @@ internal sealed class RecordWitness : Witness
         }
 
         bool isRight = found >= 0 && found <= offset && foundMs >= timestampMs;
-        Require(isRight || RequiredAt(offset) is null || MayBeDeposed(), $"a search by time fails: node {leader} finds offset {found} of {Partition} for the time of offset {offset}");
+        Require(
+            isRight || RequiredAt(offset) is null || MayBeDeposed(),
+            $"a search by time fails: node {leader} finds offset {found} of {Partition} for the time of offset {offset}");
         return true;
     }
 
@@ -226,7 +230,8 @@ internal sealed class RecordWitness : Witness
             return null;
         }
 
-        List<StoredRecord> visible = [.. new FetchedRecords(Partition, offset, data).Batches.SelectMany(batch => StoredBatch.Of(batch).Records).Where(record => record.Offset >= offset)];
+        var fetched = new FetchedRecords(Partition, offset, data);
+        List<StoredRecord> visible = [.. fetched.Batches.SelectMany(batch => StoredBatch.Of(batch).Records).Where(record => record.Offset >= offset)];
         _ledger.CheckVisible(visible, new OffsetRange(offset, next), isCommitted, what);
         return (visible, next);
     }
