@@ -13,16 +13,18 @@ internal sealed class HealingRestart(SimulationContext context, SimulatedBroker 
     /// <summary>Completes when the broker runs again. It is complete while no healing has begun.</summary>
     public Task Restarted { get; private set; } = Task.CompletedTask;
 
-    public void Arm() => context.Story.OnTold = line =>
+    public void Arm() => context.Story.OnTold += OnTold;
+
+    public void Disarm() => context.Story.OnTold = (context.Story.OnTold - OnTold)!;
+
+    private void OnTold(string line)
     {
         if (line.Contains(Copying, StringComparison.Ordinal))
         {
             Disarm();
             Restarted = RestartAsync();
         }
-    };
-
-    public void Disarm() => context.Story.OnTold = _ => { };
+    }
 
     private async Task RestartAsync()
     {
@@ -31,12 +33,13 @@ internal sealed class HealingRestart(SimulationContext context, SimulatedBroker 
         Reach.Mark("model: a restart interrupts a healing");
         context.Story.Tell("nemesis", $"restarts {victim.Id} during its healing");
         Action end = victim.Ready is null || random.Next(2) == 0 ? victim.Kill : victim.Stop;
+        int starts = victim.Starts;
         end();
         do
         {
             await PauseAsync(maxMs: 500);
         }
-        while (victim.Serving is not null);
+        while (victim.IsRunning && victim.Starts == starts);
         victim.StartIfStopped();
     }
 

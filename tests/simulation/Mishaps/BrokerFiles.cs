@@ -1,5 +1,6 @@
 using Compat.Platform.Files;
 using Compat.Simulation.Nodes;
+using Compat.Wire.Records;
 
 namespace Compat.Simulation.Mishaps;
 
@@ -12,12 +13,13 @@ internal sealed class BrokerFiles(SimulatedBroker broker)
     /// <summary>The segments that have records and whose path contains a text, oldest first.</summary>
     public List<string> Segments(string text) => [.. Find(text).Where(path => path.EndsWith(".log", StringComparison.Ordinal) && Read(path).Length > 0)];
 
+    /// <summary>The content of a file. That of a segment lacks the zeros after its batches.</summary>
     public byte[] Read(string path)
     {
         using IStorageFile file = broker.Disk.Open(path, StorageOpenMode.Existing);
         byte[] content = new byte[file.Length];
         file.Read(content, 0);
-        return content;
+        return path.EndsWith(".log", StringComparison.Ordinal) ? WithoutZeros(content) : content;
     }
 
     public void Write(string path, byte[] content)
@@ -48,4 +50,15 @@ internal sealed class BrokerFiles(SimulatedBroker broker)
 
     private IEnumerable<string> Below(string directory) => broker.Disk.List(directory)
         .SelectMany(entry => entry.IsDirectory ? Below(Path.Combine(directory, entry.Name)) : [Path.Combine(directory, entry.Name)]);
+
+    private static byte[] WithoutZeros(byte[] segment)
+    {
+        long end = 0;
+        while (end + RecordBatch.HeaderSize <= segment.Length && segment.AsSpan((int)end).ContainsAnyExcept((byte)0))
+        {
+            end += Math.Max(RecordBatch.HeaderSize, RecordBatchHeader.Read(segment.AsSpan((int)end)).SizeInBytes);
+        }
+
+        return end < segment.Length && !segment.AsSpan((int)end).ContainsAnyExcept((byte)0) ? segment[..(int)end] : segment;
+    }
 }

@@ -43,7 +43,8 @@ internal static class UnfinishedEnds
     /// <summary>Writes that they were complete, so that nobody goes on with them who reads the log.</summary>
     public static void Forget(string path, byte[] written)
     {
-        if (!path.Contains(TopicName.TransactionState, StringComparison.Ordinal) || !path.EndsWith(".log", StringComparison.Ordinal))
+        bool isOfCoordinator = path.Contains(TopicName.TransactionState, StringComparison.Ordinal) && path.EndsWith(".log", StringComparison.Ordinal);
+        if (!isOfCoordinator || !written.AsSpan().ContainsAnyExcept((byte)0))
         {
             return;
         }

@@ -71,8 +71,9 @@ internal sealed class EpochWitness(SimulationContext context) : Witness(context,
         }
 
         // A new producer id does not fence the holder of the former one.
+        bool mayBeNew = IsLossAllowed || Exemptions.MayHaveTornWrite(Context);
         bool isKnown = _latest.TryGetValue(name, out (long Id, short Epoch) former);
-        Require(!isKnown || (given.Id == former.Id ? given.Epoch > former.Epoch : IsLossAllowed), $"{name} had the producer id and epoch {former} and gets {given}");
+        Require(!isKnown || (given.Id == former.Id ? given.Epoch > former.Epoch : mayBeNew), $"{name} had the producer id and epoch {former} and gets {given}");
         if (!isKnown || given.Id != former.Id)
         {
             TakeNew(given.Id, name);
