@@ -146,6 +146,9 @@ internal static partial class LogMessages
     [LoggerMessage(Level = LogLevel.Warning, Message = "{File} is missing, damaged or contradicts the batches, so the leader epochs were taken from the batches")]
     public static partial void EpochsRebuilt(ILogger logger, string file);
 
+    [LoggerMessage(Level = LogLevel.Warning, Message = "The topic id of {Directory} was damaged, and is corrected from {Stored} to {Right}")]
+    public static partial void TopicIdCorrected(ILogger logger, string directory, Uuid stored, Uuid right);
+
     /// <summary>Logs a failed task. A full disk is no bug, so it gets no stack trace.</summary>
     public static void TaskFailed(ILogger logger, string directory, Exception exception)
     {

@@ -99,7 +99,9 @@ public sealed partial class PartitionLog
                 // The cleaned segments are only sure to contain each producer's last batch. Even a snapshot without producers is
                 // needed, because an earlier one may have an open transaction whose marker goes now.
                 EnsureProducerSnapshotAt(Segments[Segments.FloorIndex(old[^1].BaseOffset) + 1].BaseOffset);
+                Roster.Drop(old[0].BaseOffset, old[^1].BaseOffset + 1);
                 Replace(old, cleaned);
+                Roster.Update();
             }
             catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
             {

@@ -161,6 +161,7 @@ public sealed partial class PartitionLog
             return;
         }
 
+        Roster.Drop(0, _segments[count].BaseOffset);
         if (ProducerCount > 0)
         {
             EnsureProducerSnapshotAt(_segments[count].BaseOffset);

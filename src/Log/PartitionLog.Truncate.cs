@@ -32,7 +32,7 @@ public sealed partial class PartitionLog
             }
         }
 
-        Truncate(offset, () =>
+        Truncate(offset, keepsEarlier: true, () =>
         {
             if (offset < _segments.First.BaseOffset)
             {
@@ -58,7 +58,7 @@ public sealed partial class PartitionLog
     {
         ArgumentOutOfRangeException.ThrowIfNegative(offset);
         using Lock.Scope maintenance = _maintenanceLock.EnterScope();
-        Truncate(offset, () => StartAt(offset, logStartOffset ?? offset, producers));
+        Truncate(offset, keepsEarlier: false, () => StartAt(offset, logStartOffset ?? offset, producers));
     }
 
     /// <summary>
@@ -116,14 +116,14 @@ public sealed partial class PartitionLog
     /// <summary>Durably removes all records, and starts at offset 0. The caller holds the maintenance lock.</summary>
     /// <param name="saveRecords">Runs first, under the log's lock.</param>
     /// <exception cref="IOException">The device fails; the log is offline from then on.</exception>
-    internal void Empty(Action saveRecords) => Truncate(0, () =>
+    internal void Empty(Action saveRecords) => Truncate(0, keepsEarlier: false, () =>
     {
         saveRecords();
         StartAt(0, 0);
     });
 
     // The maintenance lock is held.
-    private void Truncate(long offset, Action truncate)
+    private void Truncate(long offset, bool keepsEarlier, Action truncate)
     {
         long recoveryPoint = RecoveryPoint;
         long? cleanedOffset = CleanedOffset;
@@ -141,6 +141,7 @@ public sealed partial class PartitionLog
         try
         {
             StoredStart.WithdrawCopyAbove(offset);
+            Roster.Drop(keepsEarlier ? Segments[Math.Max(0, Segments.FloorIndex(offset))].BaseOffset : 0, long.MaxValue);
             lock (_lock)
             {
                 ThrowIfClosed();

@@ -71,6 +71,7 @@ public sealed partial class PartitionLog
         LoadReport = loaded.Report;
         Damage = new LogDamage(this, context, folder, [.. loaded.Holes], [.. loaded.LostEnds], loaded.UnknownResults);
         folder.OnUnreadable = offset => Damage.Suspect(offset);
+        Roster = new SegmentRoster(this, context, folder, loaded.Roster);
         _hasOtherReplicas = options.HasOtherReplicas;
         _config = options.Config;
         _epochs = loaded.Epochs;
@@ -96,6 +97,9 @@ public sealed partial class PartitionLog
             : new LogOffsetMetadata(Math.Max(options.HighWatermark, _logStartOffset));
         _producers.OnHighWatermark(_highWatermark.Offset);
         UpdateFirstUnstable();
+
+        // A log that has lost its end writes those segments again.
+        Roster.Drop(_segments.Active.BaseOffset, long.MaxValue);
         _flusher.Begin(loaded.ConfirmedSegment);
         _flusher.ScheduleIfUnflushed();
     }
@@ -127,6 +131,12 @@ public sealed partial class PartitionLog
 
     /// <summary>What is known of the log's damage.</summary>
     internal LogDamage Damage { get; }
+
+    /// <summary>The segments that the next start must find.</summary>
+    internal SegmentRoster Roster { get; }
+
+    /// <inheritdoc cref="LogLoadOptions.IsReadWhole"/>
+    internal bool IsReadWhole => _flusher.IsReadWhole;
 
     /// <summary>Keeps the records that this replica gives up.</summary>
     internal RecordKeeper Keeper => new(this, _context, _folder);

@@ -130,6 +130,20 @@ public sealed class LostRecordsTests
         Assert.InRange(change, 4, 100);
     }
 
+    [Theory]
+    [InlineData(0)]
+    [InlineData(PerSegment)]
+    public void A_segment_that_is_gone_with_its_indexes_is_not_taken_for_retention_or_compaction(int baseOffset)
+    {
+        _fixture.Config = _fixture.Config with { CleanupCompact = true };
+        _fixture.Flushes.RunAll();
+
+        Reopen(isClean: false, () => _fixture.FileNames().FindAll(name => name.StartsWith(LogFileNames.Prefix(baseOffset), StringComparison.Ordinal))
+            .ForEach(name => _fixture.Storage.DeleteFile(Path.Combine(_fixture.Directory, name))));
+
+        Assert.Equal(new LostOffsets(baseOffset, baseOffset + PerSegment), Assert.Single(Log.Damage.FindKnownLosses(0)));
+    }
+
     [Fact]
     public void An_interrupted_deletion_is_no_loss()
     {

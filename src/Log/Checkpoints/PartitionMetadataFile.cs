@@ -15,8 +15,13 @@ internal static class PartitionMetadataFile
     /// Writes the file of a new log in place. There is no older content to protect, and a file that lacks the id after a crash is
     /// rewritten.
     /// </summary>
-    public static void Write(IStorage storage, string path, Uuid topicId) =>
-        storage.WriteAllBytes(path, Encoding.UTF8.GetBytes($"{VersionKey}: 0\n{TopicIdKey}: {topicId}"), flush: false);
+    public static void Write(IStorage storage, string path, Uuid topicId) => storage.WriteAllBytes(path, Encoding.UTF8.GetBytes(Text(topicId)), flush: false);
+
+    /// <summary>Durably replaces the file.</summary>
+    public static void Replace(IStorage storage, string path, Uuid topicId) => storage.ReplaceAllText(path, Text(topicId), flush: true);
+
+    /// <summary>Whether two ids differ in one character of the file. Two random ids never do, so that is damage.</summary>
+    public static bool DifferInOneByte(Uuid stored, Uuid right) => $"{stored}".Zip($"{right}").Count(pair => pair.First != pair.Second) == 1;
 
     /// <summary>The topic id, or zero if the file is missing or has none.</summary>
     public static Uuid Read(IStorage storage, string path)
@@ -32,4 +37,6 @@ internal static class PartitionMetadataFile
 
         return Uuid.Zero;
     }
+
+    private static string Text(Uuid topicId) => $"{VersionKey}: 0\n{TopicIdKey}: {topicId}";
 }

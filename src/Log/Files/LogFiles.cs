@@ -21,6 +21,9 @@ internal static class LogFiles
     /// <summary>Apache Kafka and earlier releases delete every file with this suffix when they open a log, so their changes cannot make it wrong.</summary>
     public static readonly LogFile StartOffset = new("start-offset" + LogFileNames.DeletedSuffix, DamageCheck.Checksum);
 
+    /// <summary>It has that suffix for the same reason.</summary>
+    public static readonly LogFile Segments = new("segments" + LogFileNames.DeletedSuffix, DamageCheck.Checksum) { IsFlushed = true };
+
     public static readonly LogFile CleanedOffset = new("cleaned-offset", DamageCheck.Checksum) { IsFlushed = true };
     public static readonly LogFile ConfirmedOffset = new("confirmed-offset", DamageCheck.Checksum) { IsFlushed = true };
     public static readonly LogFile DeleteHorizon = new("delete-horizon", DamageCheck.Checksum);
@@ -46,7 +49,7 @@ internal static class LogFiles
         new(LogFile.AnyOffset + LogFileNames.TransactionChecksumSuffix, DamageCheck.Batches),
         new(LogFile.AnyOffset + LogFileNames.PinnedSuffix, DamageCheck.Harmless),
         new(LogFile.AnyOffset + LogFileNames.ProducerSnapshotSuffix, DamageCheck.Checksum),
-        TopicId, Epochs, CleaningLimit, UntrustedCleaningLimit, StartOffset, CleanedOffset, ConfirmedOffset, DeleteHorizon,
+        TopicId, Epochs, CleaningLimit, UntrustedCleaningLimit, StartOffset, Segments, CleanedOffset, ConfirmedOffset, DeleteHorizon,
         AddedInEpoch, Copying, LostEnds, UnknownResults, TornEnd, LoadedAt, FlushedOffset,
     ];
 

@@ -240,6 +240,7 @@ internal sealed class LogFlusher(
         TryFlush(endOffset);
         TryFlushIndexes(closed);
         TryFlushEpochs();
+        context.Try(log, log.Roster.Update);
         log.Owner?.OnSegmentFlushed(log);
     });
 

@@ -1,5 +1,6 @@
 using Compat.Log.Checkpoints;
 using Compat.Log.Damage;
+using Compat.Log.Files;
 using Compat.Log.Segments;
 
 namespace Compat.Log.Loading;
@@ -7,6 +8,7 @@ namespace Compat.Log.Loading;
 /// <summary>Finds records that the log once had and now lacks. It reads only the end of each segment, and changes nothing.</summary>
 internal sealed partial class LogLoader
 {
+    private readonly HashSet<long> _shortSegments = [];
     private List<long> _missingSegments = [];
     private bool _lacksTopicId;
     private LogLoss _loss;
@@ -20,6 +22,32 @@ internal sealed partial class LogLoader
         FormerEndOffset: options.IsNew ? options.CheckpointedEnd : 0,
         HasLostFiles: options.MustHaveExisted || (_isNew && options.CheckpointedEnd > NextOffset),
         ShortenedTo: _hasCutEnd || _hasLostFlushedEnd ? NextOffset : null);
+
+    /// <summary>The segments that the log had to have.</summary>
+    public SegmentRoster.Entry[] Roster { get; private set; } = [];
+
+    private void FindMissingSegments(LogDirectoryContent content)
+    {
+        _missingSegments = content.MissingSegments;
+        if (!content.Has(LogFiles.Segments.Name))
+        {
+            return;
+        }
+
+        Roster = SegmentRoster.Read(context.Storage, folder);
+        foreach ((long baseOffset, int size) in Roster)
+        {
+            string name = LogFileNames.Name(baseOffset, LogFileNames.LogSuffix);
+            if (!content.Has(name))
+            {
+                _missingSegments.Add(baseOffset);
+            }
+            else if (content.LengthOf(name) < size)
+            {
+                _shortSegments.Add(baseOffset);
+            }
+        }
+    }
 
     private void NoteLoss(LogLoss loss) => _loss = loss > _loss ? loss : _loss;
 
@@ -98,7 +126,8 @@ internal sealed partial class LogLoader
 
     // A gap may come from compaction, but that writes a new index too. A power failure can leave an outdated index, so only a log that can be
     // copied again acts on this evidence.
-    private bool WasLonger(Segment segment, long next, long nextBase) => next < nextBase && options.HasOtherReplicas && segment.IsIndexedFrom(next);
+    private bool WasLonger(Segment segment, long next, long nextBase) =>
+        next < nextBase && (_shortSegments.Contains(segment.BaseOffset) || (options.HasOtherReplicas && segment.IsIndexedFrom(next)));
 
     // A truncation would give the offsets of acknowledged records to others, and consumers would never learn of the damage.
     private bool TryKeepDamagedEnd(Segment segment, InvalidEnd end)

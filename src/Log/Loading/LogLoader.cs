@@ -132,7 +132,7 @@ internal sealed partial class LogLoader(LogContext context, LogFolder folder, Lo
     private Uuid ReadDirectory()
     {
         LogDirectoryContent content = LogDirectoryContent.Read(context.Storage, folder);
-        _missingSegments = content.MissingSegments;
+        FindMissingSegments(content);
         _lacksTopicId = !content.Has(LogFiles.TopicId.Name);
         _ownCleanedOffset = ReadNumber(content, LogFiles.CleanedOffset);
         ConfirmedOffset = ReadNumber(content, LogFiles.ConfirmedOffset) ?? 0;

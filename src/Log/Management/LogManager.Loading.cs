@@ -225,6 +225,13 @@ public sealed partial class LogManager
     {
         string path = directory.PathOfLog(partition);
         Uuid topicId = PartitionMetadataFile.Read(_context.Storage, Path.Combine(path, LogFiles.TopicId.Name));
+        if (FindDamagedTopicId(partition, topicId) is { } right)
+        {
+            LogMessages.TopicIdCorrected(_context.Logger, path, topicId, right);
+            PartitionMetadataFile.Replace(_context.Storage, Path.Combine(path, LogFiles.TopicId.Name), right);
+            topicId = right;
+        }
+
         return new FoundLog(partition, topicId, isDuplicate ? directory.DirectoryId : Uuid.Zero)
         {
             LeaderEpochWithoutId = topicId == Uuid.Zero ? LostTopicId.FindLeaderEpoch(_context.Storage, path) : null,

@@ -45,6 +45,9 @@ public sealed partial class LogManager : ILogPlaces, ILogOwner, IDisposable
     /// <summary>Tells whether a partition has a replica on another broker, when its stored log is opened. Set once, before <see cref="LoadLogs"/>.</summary>
     internal Predicate<TopicPartition> HasOtherReplicas { get; set; } = _ => false;
 
+    /// <summary>Returns the right id if a stored topic id is a damaged form of it; otherwise null. Set once, before <see cref="LoadLogs"/>.</summary>
+    internal Func<TopicPartition, Uuid, Uuid?> FindDamagedTopicId { get; set; } = (_, _) => null;
+
     /// <summary>The log directories, in the order they were configured.</summary>
     public IReadOnlyList<LogDirectory> Directories { get; }
 

@@ -40,9 +40,9 @@ internal sealed record LogReport(int BrokerId, long BrokerEpoch, DescribeReplica
 
         if (!hasMore || !otherHasMore)
         {
-            // If the other replica has deleted the epochs in question, nothing shows that this log continues it.
+            // If the other replica has deleted the epochs in question, only committed records show that this log continues it.
             bool continuesOther = shared is not null || other.Log.EndOffset == 0;
-            return hasMore && (continuesOther || hasCommittedMore || !isOtherTrusted);
+            return hasMore && (continuesOther || Log.HighWatermark > other.Log.EndOffset || hasCommittedMore || !isOtherTrusted);
         }
 
         if (hasCommittedMore != other.Log.HighWatermark > common)

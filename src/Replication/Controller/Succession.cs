@@ -89,12 +89,14 @@ internal static class Succession
 
         // After an unclean election, a replica that has missed it means other records by the same offsets.
         long deletedBelow = reports
-            .Where(report => report.FindSharedEnd(chosen) is { } shared ? shared >= report.Log.DeletedBelow : HadSameRecords(report.BrokerId))
+            .Where(report => report.FindSharedEnd(chosen) is { } shared ? shared >= report.Log.DeletedBelow : HadSameRecords(report))
             .Aggregate(0L, (highest, report) => Math.Max(highest, report.Log.DeletedBelow));
         long start = Math.Min(deletedBelow, chosen.Log.EndOffset);
         return start > chosen.Log.StartOffset ? start : null;
 
-        bool HadSameRecords(int replica) => partition.Eligible.Contains(replica) || partition.LastLeader == replica;
+        // A replica that has deleted all its records has no epochs to compare.
+        bool HadSameRecords(LogReport report) =>
+            partition.Eligible.Contains(report.BrokerId) || partition.LastLeader == report.BrokerId || report.Log.EndOffset == chosen.Log.EndOffset;
     }
 
     /// <summary>

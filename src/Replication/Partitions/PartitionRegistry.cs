@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.CodeAnalysis;
 using Compat.Log;
+using Compat.Log.Checkpoints;
 using Compat.Log.Configuration;
 using Compat.Platform.Files;
 using Compat.Replication.Metadata;
@@ -183,6 +184,9 @@ public sealed partial class PartitionRegistry(
         _isLoaded = true;
         HashSet<Uuid> deleted = image.DeletedTopicIds.ToSet();
         logs.HasOtherReplicas = name => MayHaveOtherReplicas(name, image);
+        logs.FindDamagedTopicId = (name, stored) =>
+            image.Topics.TryGet(name.Topic, out TopicImage? topic) && stored != topic.Id && stored != Uuid.Zero && !IsDeleted(stored)
+            && PartitionMetadataFile.DifferInOneByte(stored, topic.Id) ? topic.Id : null;
         logs.LoadLogs(found => IsOurs(found, image) ? configOf(image, found.TopicPartition.Topic) : null, OnlyCopies(image), IsDeleted);
 
         // A restore can bring a deleted topic back under its id.

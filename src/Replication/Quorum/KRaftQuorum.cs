@@ -57,7 +57,7 @@ public sealed partial class KRaftQuorum : IMetadataQuorum
         _stateAtOpen = files.State;
         _stateFile = new QuorumStateFile(context.Storage, _log.DirectoryPath);
         BootstrapRecords = files.Formatting.BootstrapRecords;
-        FlushedEndAtOpen = options.CanBeVoter ? _log.EndOffset : 0;
+        EndAtOpen = _log.EndOffset;
         _damageReports = new RepeatedFailure(context.Time);
         _rejections = new RepeatedFailure(context.Time);
         var registered = new RegisteredNodes(_log);
@@ -145,11 +145,31 @@ public sealed partial class KRaftQuorum : IMetadataQuorum
     /// <inheritdoc/>
     public OffsetAndEpoch? LatestSnapshot => _log.Snapshots.Latest;
 
-    /// <summary>The end of the log when it was opened; 0 for a node that does not flush it.</summary>
-    internal long FlushedEndAtOpen { get; }
+    /// <summary>The end of the log when it was opened.</summary>
+    internal long EndAtOpen { get; }
+
+    /// <summary>Whether the log is flushed before its records are applied.</summary>
+    internal bool FlushesLog => _options.CanBeVoter;
 
     private Moment Now => new(
         (long)(_context.Time.GetElapsedTime(0) - _persisting).TotalMilliseconds, _context.Time.GetUtcNow().ToUnixTimeMilliseconds());
+
+    /// <summary>Flushes the log of a node that otherwise never does.</summary>
+    /// <exception cref="IOException">The device fails.</exception>
+    internal void FlushAsObserver()
+    {
+        try
+        {
+            if (!FlushesLog)
+            {
+                _log.Flush();
+            }
+        }
+        catch (StorageFullException)
+        {
+            // After a power failure, the directory may then count as an older copy, which loses nothing.
+        }
+    }
 
     /// <summary>The batches that the log has now, including uncommitted ones.</summary>
     internal IEnumerable<RecordBatch> ReplayLog() => _log.Replay();

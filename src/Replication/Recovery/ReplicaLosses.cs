@@ -26,6 +26,9 @@ internal sealed class ReplicaLosses(int brokerId, Uuid incarnationId, StartLosse
     /// <summary>Called without a lock when a replica may have something to do.</summary>
     public Action OnChanged { get; set; } = () => { };
 
+    /// <summary>Called when the metadata has this process's registration. It makes that durable, so that a later start can tell an older copy.</summary>
+    public Action OnRegistered { get; set; } = () => { };
+
     /// <summary>Whether any replica is withdrawn.</summary>
     public bool HasWithdrawn
     {
@@ -119,11 +122,17 @@ internal sealed class ReplicaLosses(int brokerId, Uuid incarnationId, StartLosse
     /// <inheritdoc/>
     public void OnMetadataUpdate(MetadataDelta delta, MetadataImage image)
     {
+        bool isRegistration = !_isRegistered && image.Cluster.Brokers.GetValueOrDefault(brokerId)?.IncarnationId == incarnationId;
+        if (isRegistration)
+        {
+            OnRegistered();
+        }
+
         lock (_lock)
         {
             _image = image;
             start.Observe(delta);
-            if (!_isRegistered && image.Cluster.Brokers.GetValueOrDefault(brokerId)?.IncarnationId == incarnationId)
+            if (isRegistration)
             {
                 _isRegistered = true;
                 foreach ((ReplicaId id, ReplicaState state) in start.Find(image, delta.ReplacedEpochOf(brokerId)))

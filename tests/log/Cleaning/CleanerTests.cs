@@ -1,5 +1,6 @@
 using Compat.Log.Cleaning;
 using Compat.Log.Configuration;
+using Compat.Log.Files;
 using Compat.Log.Segments;
 using Compat.Log.Tests.Faults;
 using Compat.Platform.Files;
@@ -356,7 +357,7 @@ public class CleanerTests
 
         fixture.Advance(1000);
 
-        Eventually.Holds(() => !fixture.FileNames().Exists(name => name.EndsWith(".deleted", StringComparison.Ordinal)));
+        Eventually.Holds(() => fixture.FileNames().TrueForAll(LogFiles.IsKept));
     }
 
     [Fact]

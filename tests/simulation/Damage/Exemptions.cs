@@ -56,7 +56,8 @@ internal static class Exemptions
         // No other copy has what came after the backup. A transaction without its marker looks like one whose coordinator has lost its beginning.
         if (injury.Harm == Harm.FolderReturn)
         {
-            return new Loss { Since = backup.TakenAt, Undecided = FindOpenTransaction(injury.After.BatchesOf(partition), long.MaxValue) ?? default };
+            OffsetRange? open = FindOpenTransaction(injury.After.BatchesOf(partition), long.MaxValue);
+            return new Loss { Since = backup.TakenAt, Undecided = open ?? default, Unknown = UpTo(open, injury.After.EndOf(partition)) };
         }
 
         if (injury.FindHitBatches() is not [var first, ..] hit)
@@ -71,7 +72,8 @@ internal static class Exemptions
         if (LooksLikeCrash(injury, backup))
         {
             Reach.Mark("model: damage above the recovery point may end a log");
-            return new Loss { Hit = new(from, long.MaxValue), Undecided = FindOpenTransaction(all, from) ?? default };
+            OffsetRange? open = FindOpenTransaction(all, from);
+            return new Loss { Hit = new(from, long.MaxValue), Undecided = open ?? default, Unknown = UpTo(open, from) };
         }
 
         // The hit batches are gone. A contradiction between two headers does not show which one is wrong, and each hit batch may have been a marker.
@@ -96,6 +98,9 @@ internal static class Exemptions
         RecordBatch[] open = [.. earlier.Reverse().TakeWhile(batch => !batch.IsControl)];
         return open is [] ? null : new OffsetRange(open[^1].BaseOffset, open[0].NextOffset);
     }
+
+    // The broker refuses all records from an open transaction to the loss, because it cannot omit single batches.
+    private static OffsetRange UpTo(OffsetRange? open, long end) => open is { From: var from } ? new(from, end) : default;
 
     private static long FindMarkerEnd(List<PlacedBatch> log, long offset) =>
         log.Find(placed => placed.Batch.IsControl && placed.Batch.BaseOffset >= offset)?.Batch.NextOffset ?? long.MaxValue;

@@ -22,7 +22,10 @@ internal sealed class RecoveryModule
         _metadata = metadata;
         _partitions = replication.Partitions;
         _channels = new BrokerChannels(node.Peers, AddressOf);
-        var start = new StartLosses(node.NodeId, storage.Logs, metadata.Quorum.FlushedEndAtOpen, node.Logger<StartLosses>());
+
+        // A broker without the controller role flushes its registration only since 0.12.0.
+        bool hasFlushedRegistration = metadata.Quorum.FlushesLog || membership.Run.Previous is { IsOfEarlierRelease: false };
+        var start = new StartLosses(node.NodeId, storage.Logs, hasFlushedRegistration ? metadata.Quorum.EndAtOpen : 0, node.Logger<StartLosses>());
         Losses = new ReplicaLosses(node.NodeId, node.IncarnationId, start, replication.Partitions, replication.Directories);
         _checks = new LogChecks(replication.Partitions, Losses, node.Time);
         Reporter = new ReplicaReporter(node.NodeId, () => membership.Lifecycle.BrokerEpoch, () => metadata.Image, replication.Partitions, storage.Logs, Losses, _checks);
@@ -34,6 +37,7 @@ internal sealed class RecoveryModule
         }
 
         Losses.OnChanged = _healer.Wake;
+        Losses.OnRegistered = metadata.Quorum.FlushAsObserver;
         storage.Context.OnDamageSuspected = _checks.Suspect;
         replication.CorruptFetch += _healer.OnCorruptFetch;
         replication.Outdated += _healer.OnOutdated;
