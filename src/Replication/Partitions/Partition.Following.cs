@@ -217,6 +217,10 @@ public sealed partial class Partition
             {
                 Log.TruncateFullyAndStartAt(leaderStartOffset, producers: producers);
             }
+            else if (FindLastBatchFromFuture(leaderEpoch) is { } damaged)
+            {
+                Log.Keeper.TruncateAndKeepCommitted(damaged);
+            }
         }
         _waiters.Notify(this);
         return ErrorCode.None;
@@ -249,6 +253,10 @@ public sealed partial class Partition
         _truncations?.Clear();
         _waiters.Notify(this);
     }
+
+    // The checksum does not cover a batch's epoch, and no later batch contradicts that of the last one. Several such batches mean older metadata instead.
+    private long? FindLastBatchFromFuture(int leaderEpoch) =>
+        Log.Epochs is [.., var last] && last.Epoch > leaderEpoch && Log.FindHeaderFrom(last.StartOffset)?.NextOffset == Log.LogEndOffset ? last.StartOffset : null;
 
     private ErrorCode Append(ReadOnlyMemory<byte> batches, int leaderEpoch)
     {

@@ -63,6 +63,21 @@ public sealed class DivergenceTests : IDisposable
         }
     }
 
+    [Theory]
+    [InlineData(1, 4)]
+    [InlineData(2, 6)]
+    public void A_last_batch_with_an_epoch_that_has_not_begun_is_copied_again(int batches, long expectedEnd)
+    {
+        for (int count = 0; count < batches; count++)
+        {
+            _partition.Log.AppendAsFollower(PartitionFixture.BatchAt(_partition.Log.LogEndOffset, 99));
+        }
+
+        _partition.ResetToLeader(_partition.LeaderEpoch, leaderStartOffset: 0, leaderEndOffset: 10);
+
+        Assert.Equal(expectedEnd, _partition.Log.LogEndOffset);
+    }
+
     [Fact]
     public void A_flush_that_outlasts_its_leader_commits_and_deletes_nothing()
     {

@@ -57,7 +57,11 @@ internal static class Exemptions
         if (injury.Harm == Harm.FolderReturn)
         {
             OffsetRange? open = FindOpenTransaction(injury.After.BatchesOf(partition), long.MaxValue);
-            return new Loss { Since = backup.TakenAt, Undecided = open ?? default, Unknown = UpTo(open, injury.After.EndOf(partition)) };
+            long formerEnd = injury.Before.EndOf(partition);
+
+            // The zeros at the end of the copy stand where flushed records were.
+            OffsetRange zeroed = new(injury.After.EndOf(partition), formerEnd);
+            return new Loss { Since = backup.TakenAt, Suspect = zeroed, Undecided = open ?? default, Unknown = UpTo(open, formerEnd) };
         }
 
         if (injury.FindHitBatches() is not [var first, ..] hit)
