@@ -182,9 +182,10 @@ public sealed partial class PartitionLog
         List<AbortedTransaction>? aborted = isolation == FetchIsolation.TransactionCommitted ? [] : null;
         if (aborted is not null && Damage.UnknownResults.FindFrom(offset) is { } unknown)
         {
-            if (unknown.From <= offset)
+            // A consumer in a gap before the range would get empty responses for good.
+            if (unknown.From <= offset || this.IsGap(offset, unknown.From))
             {
-                return Result(Damage.RefuseUnknown(unknown), RecordsPayload.Empty, end, null) with { DamagedOffsets = (unknown.From, unknown.To) };
+                return Result(Damage.RefuseUnknown(unknown), RecordsPayload.Empty, end, null) with { DamagedOffsets = (Math.Min(offset, unknown.From), unknown.To) };
             }
 
             bound = unknown.From < bound.Offset ? Locate(unknown.From, end) : bound;

@@ -1,3 +1,4 @@
+using System.Buffers.Binary;
 using Compat.Log.Configuration;
 using Compat.Log.Damage;
 using Compat.Log.Files;
@@ -113,6 +114,19 @@ public sealed class UnknownResultTests
 
         Assert.DoesNotContain(LogFiles.UnknownResults.Name, _fixture.FileNames());
         Assert.Null(_fixture.Log.Damage.UnknownResults.FindFrom(0));
+    }
+
+    [Fact]
+    public void A_consumer_in_a_gap_before_the_transaction_gets_the_error_too()
+    {
+        byte[] batch = Batches.FromProducer(Producer, 0, 0, transactional: true);
+        BinaryPrimitives.WriteInt64BigEndian(batch, 3);
+        Append(Batches.Of(1, "plain"));
+        _fixture.Log.AppendAsFollower(batch);
+
+        _fixture.Log.TryAddUnknownResult(3, 4);
+
+        Assert.Equal(("committed", "CorruptMessage"), (Read(0), Read(1)));
     }
 
     [Fact]

@@ -1,8 +1,10 @@
 using System.Globalization;
+using System.Text;
 using System.Text.Json;
 using Compat.Platform.Files;
 using Compat.Replication.Metadata;
 using Compat.Wire;
+using Compat.Wire.Records;
 
 namespace Compat.Replication.Quorum;
 
@@ -28,8 +30,9 @@ internal sealed class QuorumStateFile(IStorage storage, string directory)
 {
     public const string FileName = "quorum-state";
 
-    // Kafka and earlier releases ignore this property.
+    // Kafka and earlier releases ignore these properties.
     private const string MayLackRecordsName = "mayLackRecords";
+    private const string ChecksumName = "crc32c";
     private const int MaxFileBytes = 64 * 1024;
 
     public string FilePath => Path.Combine(directory, FileName);
@@ -68,7 +71,7 @@ internal sealed class QuorumStateFile(IStorage storage, string directory)
         {
             throw new FormatException($"data_version {dataVersion} is not known.");
         }
-        return new QuorumState(
+        var state = new QuorumState(
             root.GetProperty("leaderId").GetInt32(),
             root.GetProperty("leaderEpoch").GetInt32(),
             root.GetProperty("votedId").GetInt32(),
@@ -76,7 +79,17 @@ internal sealed class QuorumStateFile(IStorage storage, string directory)
         {
             MayLackRecords = root.TryGetProperty(MayLackRecordsName, out JsonElement flag) && flag.GetBoolean(),
         };
+        if (root.TryGetProperty(ChecksumName, out JsonElement checksum) && checksum.GetUInt32() != ChecksumOf(state))
+        {
+            throw new FormatException("Its checksum is wrong.");
+        }
+
+        return state;
     }
+
+    // With a changed leader or epoch, the node would wait for a controller that does not exist, or vote twice.
+    private static uint ChecksumOf(QuorumState state) => Crc32C.Compute(Encoding.UTF8.GetBytes(string.Create(
+        CultureInfo.InvariantCulture, $"{state.LeaderId} {state.LeaderEpoch} {state.VotedId} {(state.MayLackRecords ? 1 : 0)}")));
 
     // Numbers and an id need no escaping, so the start avoids loading a JSON writer.
     private static string Format(QuorumState state, VoterSet voters)
@@ -84,6 +97,7 @@ internal sealed class QuorumStateFile(IStorage storage, string directory)
         string vote = string.Create(
             CultureInfo.InvariantCulture, $"\"leaderId\":{state.LeaderId},\"leaderEpoch\":{state.LeaderEpoch},\"votedId\":{state.VotedId}");
         vote += state.MayLackRecords ? $",\"{MayLackRecordsName}\":true" : "";
+        vote += string.Create(CultureInfo.InvariantCulture, $",\"{ChecksumName}\":{ChecksumOf(state)}");
         return voters.KRaftVersion == 0
             ? $$"""{"clusterId":"",{{vote}},"appliedOffset":0,"currentVoters":[{{string.Join(',', voters.Voters.Select(IdOf))}}],"data_version":0}"""
             : $$"""{{{vote}},"votedDirectoryId":"{{state.VotedDirectoryId}}","data_version":1}""";

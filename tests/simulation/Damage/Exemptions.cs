@@ -1,3 +1,5 @@
+using Compat.Log;
+using Compat.Log.Segments;
 using Compat.Simulation.Choosing;
 using Compat.Simulation.Damage.Witnesses;
 using Compat.Simulation.Nodes;
@@ -19,13 +21,13 @@ internal static class Exemptions
     public static bool HasOnlyCopy(Plan plan, Moment moment) => plan.MinInSync == 1 && moment == Moment.StoppedLast;
 
     /// <summary>
-    /// A process sends the batches that it has written without reading them, and the client verifies the checksum. They stay whole while it runs. So do
+    /// A process sends the batches that it has written or verified without reading them, and the client verifies the checksum. They stay whole while it runs. So do
     /// all segments of a running single broker, whose later appends would be lost with the hit batches.
     /// </summary>
     public static bool IsInUse(SimulationContext context, SimulatedBroker broker, string path, long startedMs)
     {
         bool isOfClients = DiskCopy.PartitionOf(path)?.Topic.StartsWith('_') == false;
-        return DiskCopy.IsSegment(path) && (context.Brokers.Count == 1 || (isOfClients && broker.Disk.LastModifiedMs(path) >= startedMs));
+        return DiskCopy.IsSegment(path) && (context.Brokers.Count == 1 || (isOfClients && (broker.Disk.LastModifiedMs(path) >= startedMs || IsVerified(broker, path))));
     }
 
     /// <summary>
@@ -49,6 +51,15 @@ internal static class Exemptions
             ? injury.After.EndOf(partition) >= flushed
             : injury.FindHitBatches().Exists(hit => hit.Batch.NextOffset > flushed);
     }
+
+    /// <summary>The copies of the start offsets are not flushed. If a power failure takes them, the only replica has nothing but the checkpoint.</summary>
+    public static bool HasOnlyStartOffsets(SimulationContext context, string path) =>
+        MayHaveTornWrite(context) && Path.GetFileName(path) == LogDirectory.StartOffsetsName;
+
+    /// <summary>The checksum does not cover a batch's offset. After a crash, nothing contradicts a higher one in the last batch of a log.</summary>
+    public static bool IsUncheckedByte(DiskCopy disk, string path, int position) =>
+        !disk.IsCleanlyStopped && DiskCopy.PartitionOf(path) is { } partition && disk.BatchesOf(partition) is [.., var last]
+        && last.Path == path && position >= last.Position && position < last.Position + sizeof(long);
 
     /// <summary>What the only replica of the damaged partition may lose; null for nothing.</summary>
     public static Loss? OfOnlyReplica(Injury injury, Backup backup, TopicPartition partition)
@@ -94,6 +105,17 @@ internal static class Exemptions
     /// <summary>Only the coordinator's log has a decision until the markers are written. If that log loses records, an open transaction may abort.</summary>
     public static Loss OfLostDecision(Injury injury, TopicPartition partition) =>
         new() { Undecided = FindOpenTransaction(injury.Before.BatchesOf(partition), long.MaxValue) ?? default };
+
+    private static bool IsVerified(SimulatedBroker broker, string path)
+    {
+        if (!broker.Ready!.Parts.Logs.TryGet(DiskCopy.PartitionOf(path)!.Value, out PartitionLog? log) || !LogFileNames.TryParseOffset(Path.GetFileName(path), out long offset))
+        {
+            return false;
+        }
+
+        Segment segment = log.Segments[Math.Max(0, log.Segments.FloorIndex(offset))];
+        return segment.Verified.Count > 0 || segment.Verified.TrustedFrom < segment.Size;
+    }
 
     /// <summary>The records of a transaction that is open at an offset. Each partition has one transactional producer at a time.</summary>
     private static OffsetRange? FindOpenTransaction(List<PlacedBatch> log, long offset)

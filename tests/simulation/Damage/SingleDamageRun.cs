@@ -17,7 +17,7 @@ internal sealed class SingleDamageRun(Plan plan) : WitnessedRun(plan)
         Uuid[] topicIds = [.. Ledgers.Select(TopicIdOf)];
         bool isRunning = !IsReturn && Context.Choices.Has(WhileRunning);
         await (isRunning ? RestAsync() : EndAsync([Victim], areAll: true));
-        var vandal = new Vandal(Context, Victim, Random) { IsSpared = path => isRunning && Exemptions.IsInUse(Context, Victim, path, startedMs: 0) };
+        var vandal = new Vandal(Context, Victim, Random) { IsSpared = path => Exemptions.HasOnlyStartOffsets(Context, path) || (isRunning && Exemptions.IsInUse(Context, Victim, path, startedMs: 0)) };
         Injury injury = Damage(vandal, onRestored: AllowReturn);
         AllowLoss(injury);
         var repairs = new RepairCount(Context);

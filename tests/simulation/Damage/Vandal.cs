@@ -84,6 +84,11 @@ internal sealed class Vandal(SimulationContext context, SimulatedBroker broker, 
 
         byte[] content = [.. _before[path]];
         int position = harm == Harm.Digit ? PickDigit(content) : PickPosition(content.Length);
+        while (harm is Harm.Bit or Harm.Byte && Exemptions.IsUncheckedByte(_before, path, position))
+        {
+            position++;
+        }
+
         string description = $" at byte {position} of {content.Length}";
         switch (harm)
         {
