@@ -40,7 +40,7 @@ internal static class Layers
         ["Client"] = ["Operations", "Tools", "Testing"],
         ["Schemas"] = ["Operations", "Testing"],
         ["Operations"] = ["Seeding", "Tools", "Web"],
-        ["Log"] = ["Replication", "Brokers", "Testing"],
+        ["Log"] = ["Replication", "Coordination", "Brokers", "Testing"],
         ["Replication"] = ["Brokers"],
         ["Coordination"] = ["Brokers"],
         ["Brokers"] = ["Seeding", "Testing", "Server"],

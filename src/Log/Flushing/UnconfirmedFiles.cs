@@ -1,4 +1,3 @@
-using Compat.Log.Epochs;
 using Compat.Log.Files;
 using Compat.Log.Segments;
 using Compat.Platform.Files;
