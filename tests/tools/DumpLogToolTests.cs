@@ -43,6 +43,16 @@ public sealed class DumpLogToolTests : IDisposable
         Assert.EndsWith("isvalid: true\n", (await Run(path, "--max-bytes", "100")).Succeeded());
     }
 
+    [Theory]
+    [InlineData(0, 0)]
+    [InlineData(1, 1)]
+    public async Task Zeros_after_the_last_batch_are_no_damage(byte lastByte, int exitCode)
+    {
+        string path = Write(Log, [.. Batch(0, null, []), .. new byte[100_000], lastByte]);
+
+        Assert.Equal(exitCode, (await Run(path, "--strict")).ExitCode);
+    }
+
     [Fact]
     public async Task Indexes_are_compared_with_the_segment()
     {

@@ -11,6 +11,8 @@ public class MountTableTests
         24 21 0:23 / /plain rw - overlay overlay rw,lowerdir=/volatile,upperdir=/u,workdir=/w
         25 21 0:24 / /older rw - overlay overlay rw,lowerdir=/l,upperdir=/u,workdir=/w,volatile
         26 21 0:25 / /newer rw - overlay overlay rw,lowerdir=/l,upperdir=/u,workdir=/w,fsync=volatile,userxattr
+        27 21 7:1 / /data rw - xfs /dev/loop1 rw
+        28 21 0:26 / /ext4 rw - btrfs /dev/vdb rw
 
         """;
 
@@ -24,4 +26,13 @@ public class MountTableTests
     [InlineData("0:2", false)]
     public void Memory_and_volatile_overlays_lose_flushed_files(string device, bool isVolatile) =>
         Assert.Equal(isVolatile, MountTable.IsVolatile(Table.ReplaceLineEndings("\n"), device));
+
+    [Theory]
+    [InlineData("254:0", true)]
+    [InlineData("7:1", true)]
+    [InlineData("0:26", false)]
+    [InlineData("0:21", false)]
+    [InlineData("0:2", false)]
+    public void Only_ext4_and_XFS_overwrite_faster_than_they_append(string device, bool isFaster) =>
+        Assert.Equal(isFaster, MountTable.OverwritesFaster(Table.ReplaceLineEndings("\n"), device));
 }

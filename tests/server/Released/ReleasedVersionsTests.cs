@@ -49,6 +49,7 @@ public class ReleasedVersionsTests
     [InlineData("21e2ffc5")]
     [InlineData("7c3d4e8f")]
     [InlineData("b3a03454")]
+    [InlineData("1032d863")]
     public async Task A_released_version_s_data_is_served_with_the_released_metrics(string release)
     {
         using var directory = new TemporaryDirectory();
@@ -97,6 +98,8 @@ public class ReleasedVersionsTests
     [InlineData("7c3d4e8f", true)]
     [InlineData("b3a03454", false)]
     [InlineData("b3a03454", true)]
+    [InlineData("1032d863", false)]
+    [InlineData("1032d863", true)]
     public async Task Released_data_directories_and_saved_states_keep_schemas_and_their_ids(string release, bool isSavedState)
     {
         using var directory = new TemporaryDirectory();
