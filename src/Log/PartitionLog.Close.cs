@@ -26,7 +26,12 @@ public sealed partial class PartitionLog
     /// <exception cref="IOException">The device fails; the files are closed nevertheless.</exception>
     public void Close(bool flush = true) => CloseAfter(() =>
     {
-        Persist(flush);
+        lock (_lock)
+        {
+            RemoveZeros();
+            Persist(flush);
+        }
+
         if (flush && HasUnflushedRecords)
         {
             Flush();
@@ -34,7 +39,7 @@ public sealed partial class PartitionLog
         }
     });
 
-    /// <summary>Closes the log with a batch. The caller completes the batch and then calls <see cref="PutInPlace"/>.</summary>
+    /// <summary>Closes the log with a batch. The caller completes the batch, calls <see cref="PutInPlace"/>, and flushes the active segment's trim.</summary>
     /// <param name="batch">The batch of the log directory.</param>
     /// <param name="flushRecords">Whether the whole log becomes durable. Otherwise it stays durable up to its recovery point.</param>
     /// <exception cref="IOException">The device fails; the files are closed nevertheless.</exception>
@@ -131,7 +136,7 @@ public sealed partial class PartitionLog
     {
         lock (_lock)
         {
-            RemoveZeros();
+            _segments.Active.Records.TrimZeros();
             _segments.Active.Records.ReleasePreallocation();
             _segments.Active.PersistIndexes();
             _snapshots.Take(_producers, flush: false);

@@ -113,6 +113,21 @@ public sealed class ZerosAheadTests
     }
 
     [Fact]
+    public void A_clean_stop_trims_durably()
+    {
+        _disk.CreateDirectory("/data/__cluster_metadata-0");
+        LogManager manager = LogManager.Open(_context, new LogManagerOptions { LogDirs = ["/data"], ClusterId = "cluster", NodeId = 1 });
+        manager.LoadLogs(_ => Durable);
+        PartitionLog log = WarmUp(manager.GetOrCreate(new TopicPartition("t", 0), LogFixture.TopicId, Durable));
+        long size = log.Size;
+        Assert.NotEqual(0, ZerosOf(log));
+
+        manager.Close();
+
+        Assert.All(Enumerable.Range(1, 20), seed => Assert.Equal(size, _disk.AfterPowerLoss(new Random(seed)).ReadAllBytes(FirstSegmentOf(log))!.Length));
+    }
+
+    [Fact]
     public void A_full_disk_gives_them_up_before_it_refuses_a_record()
     {
         PartitionLog other = WarmUp(Open("other"));

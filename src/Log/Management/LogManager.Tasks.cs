@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Compat.Log.Checkpoints;
+using Compat.Log.Segments;
 using Compat.Platform.Files;
 using Compat.Wire;
 
@@ -193,14 +194,14 @@ public sealed partial class LogManager
 
         if (isUnflushed)
         {
-            WriteAllCheckpoints(directory);
+            WriteCheckpointsAndFlushTrims(directory, logs);
             Dictionary<TopicPartition, long> ends = logs.Where(log => log.LogEndOffset > 0).ToDictionary(log => log.TopicPartition, log => log.LogEndOffset);
             new RestartMarker(brokerEpoch, ends).Write(_context.Storage, directory.Path);
             return;
         }
 
         logs.ForEach(log => log.MarkFlushed());
-        WriteAllCheckpoints(directory);
+        WriteCheckpointsAndFlushTrims(directory, logs);
         CopyStartOffsetsIn(directory);
         directory.WriteCleanShutdown(brokerEpoch, _options.FlushOnClose);
     }
@@ -228,6 +229,13 @@ public sealed partial class LogManager
                 }
             }
         }
+    }
+
+    // Only the marker of the stop depends on the trims.
+    private void WriteCheckpointsAndFlushTrims(LogDirectory directory, List<PartitionLog> logs)
+    {
+        IEnumerable<RecordFile> trimmed = logs.Select(log => log.Segments.Active.Records).Where(records => records.HasUnflushedTrim);
+        _context.Flushes.RunTogether(directory.Path, [() => WriteAllCheckpoints(directory), .. trimmed.Select(records => (Action)records.FlushClosed)]);
     }
 
     private void WriteAllCheckpoints(LogDirectory directory)

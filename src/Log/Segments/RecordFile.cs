@@ -45,6 +45,9 @@ internal sealed partial class RecordFile(LogContext context, SegmentFiles files,
     /// <summary>Whether the file may have preallocated space beyond its records.</summary>
     public bool IsPreallocated { get; set; }
 
+    /// <summary>Whether the device may have zeros after the records, although the file no longer shows them.</summary>
+    public bool HasUnflushedTrim => Volatile.Read(ref _trims) != Volatile.Read(ref _flushedTrims);
+
     /// <summary>Creates the file before any write, so that the next start finds the log's next offset in its name.</summary>
     public void Create(LogConfig config) => AcquireToWrite(config).Dispose();
 
@@ -163,19 +166,27 @@ internal sealed partial class RecordFile(LogContext context, SegmentFiles files,
     /// <inheritdoc cref="SegmentFiles.ReportUnreadable"/>
     public void ReportUnreadable() => files.ReportUnreadable();
 
-    /// <summary>Notes that the device may have zeros after the records, although the file no longer shows them.</summary>
+    /// <summary>Sets <see cref="HasUnflushedTrim"/>.</summary>
     public void NoteUnflushedTrim() => Interlocked.Increment(ref _trims);
 
     /// <summary>Durably removes the zeros. Apache Kafka fails at them after a clean stop, and deletes all later segments after a crash.</summary>
     /// <exception cref="IOException">The device fails.</exception>
     public void RemoveZeros()
     {
-        _zeros?.Trim();
-        if (Volatile.Read(ref _trims) != Volatile.Read(ref _flushedTrims))
+        TrimZeros();
+        if (HasUnflushedTrim)
         {
             Flush();
         }
     }
+
+    /// <summary>Removes the zeros without a flush.</summary>
+    /// <exception cref="IOException">The device fails.</exception>
+    public void TrimZeros() => _zeros?.Trim();
+
+    /// <summary>Flushes the file after it was closed.</summary>
+    /// <exception cref="IOException">The device fails.</exception>
+    public void FlushClosed() => context.Storage.FlushFile(files.PathOf(LogFileNames.LogSuffix));
 
     /// <summary>Releases the preallocated space after the last record.</summary>
     public void ReleasePreallocation()
