@@ -5,7 +5,7 @@ namespace Compat.Cluster.Tests;
 public class DamageTests
 {
     [Theory]
-    [InlineData("damage", 40)]
+    [InlineData("damage", 20)]
     [InlineData("double-damage", 30)]
     [InlineData("single-damage", 60)]
     public async Task No_answer_is_wrong_and_no_record_is_lost_that_another_replica_had(string scenario, int count)

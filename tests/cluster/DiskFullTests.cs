@@ -34,7 +34,9 @@ public class DiskFullTests
     {
         const string Topic = "grouped";
         const int Records = 20;
-        await using InProcessBroker broker = await InProcessBroker.StartAsync([]);
+
+        // Zeros would have room for all commits.
+        await using InProcessBroker broker = await InProcessBroker.StartAsync([], prepare: disk => disk.RewardsZeros = false);
         await ProduceAsync(broker, Topic, Records);
         using IConsumer<Ignore, string> consumer = new ConsumerBuilder<Ignore, string>(new ConsumerConfig
         {

@@ -52,8 +52,9 @@ public class KillTests
     {
         foreach (string file in Directory.GetFiles(dataDirectory, "*.log", SearchOption.AllDirectories).Where(file => file.Contains("kills-", StringComparison.Ordinal)))
         {
+            int recordsEnd = File.ReadAllBytes(file).AsSpan().LastIndexOfAnyExcept((byte)0) + 1;
             using FileStream stream = new(file, FileMode.Open);
-            stream.SetLength(Math.Max(0, stream.Length - 400));
+            stream.SetLength(Math.Max(0, recordsEnd - 400));
         }
     }
 }

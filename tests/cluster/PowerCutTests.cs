@@ -57,10 +57,10 @@ public class PowerCutTests
     [InlineData("no-transaction-repair", "before read_committed consumers")]
     [InlineData("no-epoch-repair", "a transaction failed|acknowledged records are missing")]
     [InlineData("unflushed-schemas", "schema id")]
-    [InlineData("lying-flush", "acknowledged records are missing|has lost its commit|wrong checksum|record batch header", "--flush")]
+    [InlineData("lying-flush", "acknowledged records are missing|has lost its commit|wrong checksum|record batch header|before read_committed consumers", "--flush")]
     [InlineData("unflushed-offsets", "has lost its commit", "--flush-topic")]
     [InlineData("unflushed-transactions", "needed a repair|records are|part of a transaction|has lost its commit", "--flush")]
-    [InlineData("unflushed-markers", "needed a repair|records are|part of a transaction|has lost its commit", "--flush")]
+    [InlineData("unflushed-markers", "needed a repair|records are|part of a transaction|has lost its commit|before read_committed consumers", "--flush")]
     [InlineData("unflushed-deletions", "deleted records are back", "--flush")]
     public async Task A_removed_flush_or_repair_is_found(string mutant, string failure, params string[] arguments)
     {

@@ -60,7 +60,7 @@ public class DamageTests
         MemoryBroker broker = await StopWithSegmentsAsync();
         string[] checkpoints = [.. broker.Storage.List("/data").Where(entry => entry.Name.EndsWith("-checkpoint", StringComparison.Ordinal)).Select(entry => $"/data/{entry.Name}")];
         string[] beside = [.. broker.Storage.List(OrdersDirectory).Where(entry => !entry.Name.EndsWith(".log", StringComparison.Ordinal)).Select(entry => $"{OrdersDirectory}/{entry.Name}")];
-        Assert.Equal([".index", ".snapshot", ".timeindex", "leader-epoch-checkpoint", "partition.metadata"], beside.Select(path => Path.GetFileName(path).TrimStart('0', '1', '2', '3', '4', '5', '6', '7', '8', '9')).Distinct().Order());
+        Assert.Equal([".index", ".snapshot", ".timeindex", "leader-epoch-checkpoint", "partition.metadata", "segments.deleted"], beside.Select(path => Path.GetFileName(path).TrimStart('0', '1', '2', '3', '4', '5', '6', '7', '8', '9')).Distinct().Order());
         foreach (string path in (string[])[.. checkpoints, .. beside])
         {
             broker.Storage.WriteAllBytes(path, [.. Enumerable.Range(0, 97).Select(index => (byte)(index * 37))], flush: false);

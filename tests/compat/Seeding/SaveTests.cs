@@ -202,7 +202,8 @@ public class SaveTests
         string path = Directory.GetDirectories(broker.DataDirectory, $"{prefix}*").SelectMany(folder => Directory.GetFiles(folder, "*.log")).Single(file => new FileInfo(file).Length > 0);
         byte[] bytes = File.ReadAllBytes(path);
         int last = 0;
-        for (int next = 0; next < bytes.Length; next += 12 + BinaryPrimitives.ReadInt32BigEndian(bytes.AsSpan(next + 8)))
+        int recordsEnd = bytes.AsSpan().LastIndexOfAnyExcept((byte)0) + 1;
+        for (int next = 0; next < recordsEnd; next += 12 + BinaryPrimitives.ReadInt32BigEndian(bytes.AsSpan(next + 8)))
         {
             last = next;
         }

@@ -19,19 +19,33 @@ internal sealed record InternalTopicSize(long Bytes, long LimitBytes)
         var segments = files
             .Where(file => file is { Extension: ".log", Length: > 0 } && file.Directory!.Name.StartsWith(topic, StringComparison.Ordinal))
             .OrderBy(file => file.Name, StringComparer.Ordinal)
+            .Select(file => (Folder: file.DirectoryName, Batches: ReadBatches(file)))
             .ToList();
-        var limit = segments.GroupBy(file => file.DirectoryName).Sum(partition => (2 * LiveBytes(topic, partition)) + ActiveSegmentBytes);
-        return new InternalTopicSize(segments.Sum(file => file.Length), limit);
+        var limit = segments.GroupBy(segment => segment.Folder, segment => segment.Batches).Sum(partition => (2 * LiveBytes(topic, partition)) + ActiveSegmentBytes);
+        return new InternalTopicSize(segments.Sum(segment => (long)segment.Batches.Length), limit);
+    }
+
+    // Zeros can follow the batches of an active segment.
+    private static ReadOnlyMemory<byte> ReadBatches(FileInfo segment)
+    {
+        var bytes = File.ReadAllBytes(segment.FullName);
+        var end = 0;
+        while (bytes.AsSpan(end).ContainsAnyExcept((byte)0) && RecordBatch.TryReadSize(bytes.AsSpan(end), out var size) && size <= bytes.Length - end)
+        {
+            end += size;
+        }
+
+        return bytes.AsMemory(0, end);
     }
 
     // The markers, and the last record of each key with its batch's header. Of share state, only snapshots and tombstones count.
-    private static long LiveBytes(string topic, IEnumerable<FileInfo> segments)
+    private static long LiveBytes(string topic, IEnumerable<ReadOnlyMemory<byte>> segments)
     {
         long markerBytes = 0;
         Dictionary<string, (long Batch, long Bytes)> latest = [];
         foreach (var segment in segments)
         {
-            foreach (var batch in new RecordBatches(File.ReadAllBytes(segment.FullName)))
+            foreach (var batch in new RecordBatches(segment))
             {
                 if (batch.IsControl)
                 {

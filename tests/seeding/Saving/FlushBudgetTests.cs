@@ -20,6 +20,10 @@ public sealed class FlushBudgetTests
         await machine.StartAsync();
         await machine.ProduceAsync("orders", "value", Partitions);
         machine.Save(state);
+
+        // The stop ends the background flushes of the first writes.
+        await machine.EndAsync();
+        await machine.StartAsync();
         long before = machine.Disk.FullFlushes;
         int files = 0;
         machine.Disk.Before = (operation, _) => Interlocked.Add(ref files, operation == StorageOperation.Flush ? 1 : 0);

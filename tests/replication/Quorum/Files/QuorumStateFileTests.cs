@@ -1,4 +1,5 @@
 using System.Text;
+using System.Text.RegularExpressions;
 using Compat.Platform.Files;
 using Compat.Replication.Metadata;
 using Compat.Replication.Quorum;
@@ -32,12 +33,12 @@ public class QuorumStateFileTests
     public void Without_a_file_nothing_has_been_elected() => Assert.Equal(QuorumState.Initial, _file.Read());
 
     [Fact]
-    public void What_is_written_is_what_Kafka_writes()
+    public void What_is_written_is_what_Kafka_writes_and_a_checksum()
     {
         _file.Write(new QuorumState(1, 7, -1, Uuid.Zero), new VoterSet(0, []));
-        Assert.Equal(Version0, Text());
+        Assert.Equal(Version0, WithoutChecksum(Text()));
         _file.Write(Voted, new VoterSet(1, []));
-        Assert.Equal(Version1, Text());
+        Assert.Equal(Version1, WithoutChecksum(Text()));
         Assert.Equal(Voted, _file.Read());
         Assert.Equal(["quorum-state"], _storage.List(Directory).Select(entry => entry.Name));
     }
@@ -102,6 +103,21 @@ public class QuorumStateFileTests
         Assert.Throws<IOException>(() => _file.Write(Voted with { LeaderEpoch = 9 }, new VoterSet(1, [])));
         Assert.Equal(Voted, _file.Read());
     }
+
+    [Theory]
+    [InlineData("\"leaderId\":-1", "\"leaderId\":1")]
+    [InlineData("\"leaderEpoch\":8", "\"leaderEpoch\":9")]
+    [InlineData("\"votedId\":3", "\"votedId\":2")]
+    public void A_changed_number_is_noticed(string written, string changed)
+    {
+        _file.Write(Voted, new VoterSet(1, []));
+
+        Write(FilePath, Text().Replace(written, changed, StringComparison.Ordinal));
+
+        Assert.Contains("checksum", Assert.Throws<MetadataException>(_file.Read).Message, StringComparison.Ordinal);
+    }
+
+    private static string WithoutChecksum(string text) => Regex.Replace(text, ",\"crc32c\":[0-9]+", "");
 
     private string Text()
     {
