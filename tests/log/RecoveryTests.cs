@@ -49,6 +49,23 @@ public class RecoveryTests
         }
     }
 
+    [Theory]
+    [InlineData(2, 0, 0)]
+    [InlineData(4, 6, 0)]
+    [InlineData(4, 6, 1000)]
+    public void A_raised_offset_at_the_end_of_a_segment_is_not_served(int baseOffset, long recoveryPoint, int zeros)
+    {
+        LogFixture fixture = ThreeSegmentsOfTwo();
+        string path = $"{fixture.Directory}/{baseOffset:D20}.log";
+        byte[] bytes = fixture.Storage.ReadAllBytes(path)!;
+        bytes[(bytes.Length / 2) + 6] ^= 0x10;
+
+        fixture.Crash(recoveryPoint, damage: storage => storage.WriteAllBytes(path, [.. bytes, .. new byte[zeros]], flush: false));
+
+        Assert.InRange(fixture.Log.LogEndOffset, baseOffset + 1, 6);
+        Assert.NotEmpty(fixture.Logger.Lines);
+    }
+
     [Fact]
     public void Zeros_behind_the_last_batch_are_cut_off()
     {

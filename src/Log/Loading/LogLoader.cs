@@ -302,7 +302,8 @@ internal sealed partial class LogLoader(LogContext context, LogFolder folder, Lo
 
             long writtenMs = Math.Min(segment.LastModifiedMs, context.NowMs);
             bool isLast = index == _segments.Count - 1;
-            InvalidEnd? invalid = segment.Recover(Config.IndexIntervalBytes, batch => Recovered(batch, segment, writtenMs), options.RecoveryPoint, options.ConfirmedOffset, isLast);
+            long? nextBase = isLast ? null : _segments[index + 1].BaseOffset;
+            InvalidEnd? invalid = segment.Recover(Config.IndexIntervalBytes, batch => Recovered(batch, segment, writtenMs), options.RecoveryPoint, options.ConfirmedOffset, nextBase);
             if (invalid is { } end && !(isLast && TryKeepDamagedEnd(segment, end)))
             {
                 CutOff(index, end);

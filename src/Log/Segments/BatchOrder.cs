@@ -58,14 +58,14 @@ internal sealed class BatchOrder(IStorageFile file, SegmentBounds bounds, BatchP
             return true;
         }
 
-        // No overlap can follow the last batch. But without its gap, it would end exactly where the log was flushed.
-        if (end == bounds.Size)
+        // No overlap can follow the last batch, also before zeros. But without its gap, it would end exactly where the log was flushed.
+        if (HeaderAt(end) is not { } next)
         {
             return Place.NextOffset + batch.LastOffsetDelta + 1 == bounds.FlushedOffset;
         }
 
         // A next batch that leaves no room for this one is wrong itself.
-        if (HeaderAt(end) is not { } next || next.BaseOffset >= batch.NextOffset || next.BaseOffset <= Place.NextOffset + batch.LastOffsetDelta)
+        if (next.BaseOffset >= batch.NextOffset || next.BaseOffset <= Place.NextOffset + batch.LastOffsetDelta)
         {
             return false;
         }

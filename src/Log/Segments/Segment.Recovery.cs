@@ -14,17 +14,17 @@ internal sealed partial class Segment
     /// <param name="onBatch">Called for each valid batch, in order; the batch is valid during the call.</param>
     /// <param name="flushedOffset">Damage that ends at or below this offset is skipped, because no incomplete write can have caused it.</param>
     /// <param name="confirmedOffset">The valid batches from this offset on are written again, so that the next flush covers them.</param>
-    /// <param name="isLast">Whether the segment ends the log. Compaction has then left no gap around the flushed offset.</param>
+    /// <param name="nextBase">The base offset of the next segment; null for the last one, in which compaction has left no gap around the flushed offset.</param>
     /// <returns>Where and why the valid prefix ends; null when that is the end of the file.</returns>
     /// <exception cref="IOException">The device fails, or the segment has batches of the formats before magic 2.</exception>
-    public InvalidEnd? Recover(int indexIntervalBytes, Action<RecordBatch> onBatch, long flushedOffset = 0, long confirmedOffset = long.MaxValue, bool isLast = false)
+    public InvalidEnd? Recover(int indexIntervalBytes, Action<RecordBatch> onBatch, long flushedOffset = 0, long confirmedOffset = long.MaxValue, long? nextBase = null)
     {
         using SharedFile file = Records.Acquire();
         using BatchRewriter rewriter = new(file.File, confirmedOffset);
         ResetIndexes();
         ForgetDamage();
         TransactionIndex.Reset();
-        SegmentBounds bounds = new(BaseOffset, Size) { FlushedOffset = isLast ? flushedOffset : 0 };
+        SegmentBounds bounds = new(BaseOffset, Size, nextBase ?? long.MaxValue) { FlushedOffset = nextBase is null ? flushedOffset : 0 };
         BatchPlace start = bounds.Start;
         BatchOrder order = new(file.File, bounds, start);
         while (Walk(file.File, order, rewriter, indexIntervalBytes, onBatch) is { } problem)
