@@ -35,6 +35,41 @@ public sealed class UnknownResultTests
         }
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void No_changed_byte_of_a_marker_enters_a_rebuilt_index(bool isFirstCommitted)
+    {
+        for (int position = 0; position < Batches.Marker(commit: true, Producer, 0).Length; position++)
+        {
+            var test = new UnknownResultTests();
+            test.Write(isFirstCommitted);
+            test._fixture.Log.Roll();
+            test.Flip(batch: 2, position);
+
+            test._fixture.Crash(recoveryPoint: End, damage: storage => storage.DeleteFile(Path.ChangeExtension(test.PathOf(2), LogFileNames.OffsetIndexSuffix)));
+
+            Assert.Contains(test.Read(1), (string[])["CorruptMessage", isFirstCommitted ? "committed" : "aborted"]);
+        }
+    }
+
+    [Fact]
+    public void An_abort_outlasts_the_deletion_of_all_indexes_of_an_open_log()
+    {
+        Write(isFirstCommitted: false);
+        _fixture.Log.Roll();
+        _fixture.Restart(End);
+        foreach (string suffix in (string[])[".index", ".timeindex", ".txnindex", ".txncrc"])
+        {
+            _fixture.Storage.DeleteFile(Path.ChangeExtension(PathOf(2), suffix));
+        }
+
+        _fixture.Log.Segments[_fixture.Log.Segments.FloorIndex(2)].EnsureIndexesLoaded();
+        _fixture.Restart(End);
+
+        Assert.Equal("aborted", Read(1));
+    }
+
     [Fact]
     public void The_refusal_outlasts_a_clean_restart_and_spares_other_readers()
     {

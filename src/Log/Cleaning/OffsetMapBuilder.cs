@@ -5,7 +5,8 @@ using Compat.Wire.Records;
 namespace Compat.Log.Cleaning;
 
 /// <summary>
-/// Finds the latest offset of each key in the dirty part of a log, as far as the keys fit. Records of aborted transactions do not count.
+/// Finds the latest offset of each key in the dirty part of a log, as far as the keys fit. Records of transactions that were aborted, or may
+/// have been, do not count.
 /// </summary>
 /// <param name="map">An empty map.</param>
 /// <param name="maxRecordBytes">The maximum size of a record in a compressed batch.</param>
@@ -50,7 +51,7 @@ internal sealed class OffsetMapBuilder(OffsetMap map, int maxRecordBytes, Action
                 return false;
             }
 
-            if (!AddBatch(segment, batch, dirty.FirstDirtyOffset))
+            if (!AddBatch(segment, batch, dirty))
             {
                 return false;
             }
@@ -61,7 +62,7 @@ internal sealed class OffsetMapBuilder(OffsetMap map, int maxRecordBytes, Action
         return true;
     }
 
-    private bool AddBatch(Segment segment, in RecordBatch batch, long firstDirtyOffset)
+    private bool AddBatch(Segment segment, in RecordBatch batch, LogToClean dirty)
     {
         try
         {
@@ -69,7 +70,7 @@ internal sealed class OffsetMapBuilder(OffsetMap map, int maxRecordBytes, Action
             {
                 _transactions.PassControl(batch, out _);
             }
-            else if (!_transactions.Pass(batch) && !AddRecords(batch, firstDirtyOffset))
+            else if (!_transactions.Pass(batch) && !dirty.Log.Damage.UnknownResults.Covers(batch) && !AddRecords(batch, dirty.FirstDirtyOffset))
             {
                 return false;
             }

@@ -2,6 +2,7 @@ using Compat.Log.Files;
 using Compat.Log.Segments;
 using Compat.Platform.Files;
 using Compat.Wire;
+using Compat.Wire.Records;
 
 namespace Compat.Log.Damage;
 
@@ -37,6 +38,9 @@ internal sealed class UnknownResults(LogContext context, LogFolder folder, Topic
 
         return null;
     }
+
+    /// <summary>Whether a batch may belong to such a transaction.</summary>
+    public bool Covers(in RecordBatch batch) => batch.IsTransactional && FindFrom(batch.BaseOffset)?.From <= batch.LastOffset;
 
     /// <summary>Adds the offsets from a transaction's first record to the end of the loss.</summary>
     /// <exception cref="IOException">The device fails.</exception>

@@ -100,11 +100,11 @@ internal sealed partial class LogLoader
         List<EpochRun> runs = [];
         foreach (Segment segment in _segments.Skip(FloorIndex(LogStartOffset)).Where(segment => segment.Size > 0))
         {
-            segment.ForEachBatch(batch =>
+            segment.ForEachBatch(NextOffset, batch =>
             {
                 // A changed base offset must not move an epoch.
                 bool isInOrder = batch.LastOffset < NextOffset && (runs.Count == 0 || batch.BaseOffset > runs[^1].LastOffset);
-                if (batch.PartitionLeaderEpoch < 0 || !isInOrder || !batch.IsCrcValid())
+                if (batch.PartitionLeaderEpoch < 0 || !isInOrder)
                 {
                     return;
                 }

@@ -37,7 +37,7 @@ internal sealed partial class LogLoader
     private void RebuildTransactionIndex(Segment segment, ProducerStates producers, long? nextBaseOffset)
     {
         List<AbortedTransaction> aborted = [];
-        segment.ForEachBatch(batch =>
+        segment.ForEachBatch(nextBaseOffset ?? long.MaxValue, batch =>
         {
             PassDamage(segment, producers, batch.BaseOffset);
             if (ProducerReplay.Apply(producers, batch, appendedMs: 0) is { } transaction)

@@ -74,8 +74,10 @@ internal sealed partial class Segment
         }
     }
 
-    /// <summary>Reads all batches without using an index, and skips damaged ranges. A batch is valid during its call.</summary>
-    public void ForEachBatch(Action<RecordBatch> onBatch)
+    /// <summary>Reads all intact batches without using an index, and skips damaged ranges. A batch is valid during its call.</summary>
+    /// <param name="endOffset">The offset after the segment, or <see cref="long.MaxValue"/>.</param>
+    /// <param name="onBatch">Called for each batch, in order.</param>
+    public void ForEachBatch(long endOffset, Action<RecordBatch> onBatch)
     {
         using SharedFile file = Records.Acquire();
         long nextOffset = BaseOffset;
@@ -83,14 +85,20 @@ internal sealed partial class Segment
         while (position < Size)
         {
             using BatchReader reader = new(file.File, position, Size);
-            while (reader.MoveNext())
+            string? problem = null;
+            while (reader.MoveNext() && (problem = reader.Verify(nextOffset, endOffset)) is null)
             {
                 onBatch(reader.Current);
                 nextOffset = reader.Current.NextOffset;
             }
 
-            DamagedRange? damage = reader.Problem is null ? null : DamageAt(file.File, reader.NextPosition, nextOffset, Size);
-            position = damage?.End ?? Size;
+            if (problem is null && reader.Problem is null)
+            {
+                return;
+            }
+
+            int damaged = problem is null ? reader.NextPosition : reader.Position;
+            position = DamageAt(file.File, damaged, nextOffset, Size, reader.ResumePosition)?.End ?? Size;
         }
     }
 

@@ -53,6 +53,12 @@ internal sealed class TransactionIndex(SegmentFiles files, bool mayExist, Action
     {
         lock (files)
         {
+            // The caller writes the offset index next. If both were deleted, the next start would no longer notice that.
+            if (!_isChecksumStale && !_isClosed && !IsEmpty)
+            {
+                _isChecksumStale = !files.Exists(LogFileNames.TransactionIndexSuffix);
+            }
+
             if (_isChecksumStale && !IsEmpty && files.ReadAllBytes(LogFileNames.TransactionIndexSuffix) is var stored
                 && !stored.AsSpan().StartsWith(Serialize(Entries.Span[..^_unwritten])))
             {

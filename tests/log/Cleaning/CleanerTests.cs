@@ -135,6 +135,22 @@ public class CleanerTests
         Assert.Contains("00000000000000000000.txnindex", fixture.FileNames());
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_record_of_unknown_result_neither_goes_nor_replaces_another(bool isLaterMarkerCommit)
+    {
+        CleaningFixture fixture = new();
+        fixture.Append(("a", "committed"));
+        fixture.Append(Keyed.FromProducer(7, 0, fixture.NowMs, transactional: true, ("a", "unknown")));
+        fixture.Log.TryAddUnknownResult(1, 2);
+        fixture.Marker(isLaterMarkerCommit, producerId: 7);
+
+        Assert.True(fixture.RollAndClean());
+
+        Assert.Equal([(0, "a", "committed"), (1, "a", "unknown")], fixture.Records());
+    }
+
     [Fact]
     public void A_marker_goes_once_its_records_are_gone_and_its_time_has_come()
     {

@@ -1,5 +1,6 @@
 using Compat.Log;
 using Compat.Log.Segments;
+using Compat.Replication.Metadata;
 using Compat.Simulation.Choosing;
 using Compat.Simulation.Damage.Witnesses;
 using Compat.Simulation.Nodes;
@@ -67,17 +68,20 @@ internal static class Exemptions
         // No other copy has what came after the backup. A transaction without its marker looks like one whose coordinator has lost its beginning.
         if (injury.Harm == Harm.FolderReturn)
         {
-            OffsetRange? open = FindOpenTransaction(injury.After.BatchesOf(partition), long.MaxValue);
+            List<PlacedBatch> restored = injury.After.BatchesOf(partition);
+            OffsetRange? open = FindOpenTransaction(restored, long.MaxValue);
             long formerEnd = injury.Before.EndOf(partition);
 
             // The zeros at the end of the copy stand where flushed records were.
             OffsetRange zeroed = new(injury.After.EndOf(partition), formerEnd);
-            return new Loss { Since = backup.TakenAt, Suspect = zeroed, Undecided = open ?? default, Unknown = UpTo(open, formerEnd) };
+            return new Loss { Since = backup.TakenAt, Suspect = zeroed, Undecided = open ?? default, Unknown = new(FindEarliestBeginning(restored, formerEnd), formerEnd) };
         }
 
         if (injury.FindHitBatches() is not [var first, ..] hit)
         {
-            return null;
+            // Bytes among the zeros after the records look like a torn write, as in MayHaveTornWrite.
+            bool looksTorn = partition.Topic == TopicName.TransactionState && DiskCopy.IsSegment(injury.Path) && !injury.After.IsCleanlyStopped;
+            return looksTorn ? new Loss() : null;
         }
 
         // The log may end at damage that looks like a torn write.
@@ -88,7 +92,7 @@ internal static class Exemptions
         {
             Reach.Mark("model: damage above the recovery point may end a log");
             OffsetRange? open = FindOpenTransaction(all, from);
-            return new Loss { Hit = new(from, long.MaxValue), Undecided = open ?? default, Unknown = UpTo(open, from) };
+            return new Loss { Hit = new(from, long.MaxValue), Undecided = open ?? default, Unknown = new(FindEarliestBeginning(all, from), from) };
         }
 
         // The hit batches are gone. A contradiction between two headers does not show which one is wrong, and each hit batch may have been a marker.
@@ -98,7 +102,7 @@ internal static class Exemptions
         {
             Hit = new(from, to),
             Suspect = new(earlier.LastOrDefault()?.Batch.BaseOffset ?? 0, next?.Batch.NextOffset ?? to),
-            Unknown = new(FindOpenTransaction(all, from)?.From ?? from, FindOpenTransaction(all, to) is null ? to : FindMarkerEnd(all, to)),
+            Unknown = new(FindEarliestBeginning(all, from), FindOpenTransaction(all, to) is null ? to : FindMarkerEnd(all, to)),
         };
     }
 
@@ -126,7 +130,24 @@ internal static class Exemptions
     }
 
     // The broker refuses all records from an open transaction to the loss, because it cannot omit single batches.
-    private static OffsetRange UpTo(OffsetRange? open, long end) => open is { From: var from } ? new(from, end) : default;
+    // Compaction may have removed that transaction's first batch, so it can also begin in a gap.
+    private static long FindEarliestBeginning(List<PlacedBatch> log, long offset)
+    {
+        List<RecordBatch> earlier = [.. log.Select(placed => placed.Batch).Where(batch => batch.LastOffset < offset)];
+        int marker = earlier.FindLastIndex(batch => batch.IsControl);
+        long next = marker < 0 ? 0 : earlier[marker].NextOffset;
+        foreach (RecordBatch batch in earlier.Skip(marker + 1))
+        {
+            if (batch.IsTransactional || batch.BaseOffset > next)
+            {
+                break;
+            }
+
+            next = batch.NextOffset;
+        }
+
+        return next;
+    }
 
     private static long FindMarkerEnd(List<PlacedBatch> log, long offset) =>
         log.Find(placed => placed.Batch.IsControl && placed.Batch.BaseOffset >= offset)?.Batch.NextOffset ?? long.MaxValue;
