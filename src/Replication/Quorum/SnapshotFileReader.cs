@@ -58,10 +58,13 @@ internal sealed class SnapshotFileReader(IStorage storage, string path)
     {
         using IStorageFile file = storage.Open(path, StorageOpenMode.Existing);
         long length = file.Length;
-        byte[] overhead = new byte[RecordBatch.LogOverhead];
+        byte[] head = new byte[RecordBatch.HeaderSize];
         for (long position = 0; position < length;)
         {
-            if (file.Read(overhead, position) < overhead.Length || !RecordBatch.TryReadSize(overhead, out int size)
+            bool hasHeader = file.Read(head, position) == head.Length;
+            RecordBatchHeader header = RecordBatchHeader.Read(head);
+            long size = header.SizeInBytes;
+            if (!hasHeader || header.Magic != RecordBatch.CurrentMagic
                 || size < RecordBatch.HeaderSize || size > length - position || size > MetadataBatchCodec.MaxBatchBytes + RecordBatch.HeaderSize)
             {
                 throw MetadataException.OfDamage($"The snapshot {path} is truncated or damaged at position {position}.");
@@ -69,7 +72,7 @@ internal sealed class SnapshotFileReader(IStorage storage, string path)
             byte[] bytes = new byte[size];
             file.Read(bytes, position);
             var batch = new RecordBatch(bytes);
-            if (batch.Header.Magic != RecordBatch.CurrentMagic || !batch.IsCrcValid())
+            if (!batch.IsCrcValid())
             {
                 throw MetadataException.OfDamage($"The snapshot {path} has a wrong checksum at position {position}.");
             }

@@ -86,6 +86,20 @@ public class SnapshotFileTests
         }
     }
 
+    [Theory]
+    [InlineData(8)]
+    [InlineData(16)]
+    public void A_negative_length_or_another_magic_is_damage(int position)
+    {
+        Write(VoterSet.Empty, [Topic("a", Id(1))]);
+        byte[] bytes = Bytes();
+        bytes[position] ^= 0x80;
+
+        Replace(bytes);
+
+        Assert.Throws<MetadataException>(ReadAll);
+    }
+
     [Fact]
     public void A_snapshot_with_a_byte_that_is_not_what_was_written_is_not_read()
     {
