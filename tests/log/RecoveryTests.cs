@@ -1,4 +1,5 @@
 using Compat.Log.Configuration;
+using Compat.Log.Damage;
 using Compat.Log.Loading;
 using Compat.Platform.Files;
 using Compat.Wire;
@@ -64,6 +65,27 @@ public class RecoveryTests
 
         Assert.InRange(fixture.Log.LogEndOffset, baseOffset + 1, 6);
         Assert.NotEmpty(fixture.Logger.Lines);
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(9)]
+    public void Recovery_does_not_adopt_the_changed_epoch_of_one_batch(byte changed)
+    {
+        LogFixture fixture = new() { HasOtherReplicas = true };
+        foreach (int epoch in (int[])[0, 1, 1, 1])
+        {
+            fixture.Append(Batches.Of(fixture.NowMs, "a"), epoch);
+        }
+
+        fixture.Restart(recoveryPoint: 4);
+        byte[] bytes = fixture.Storage.ReadAllBytes(FirstLog)!;
+        bytes[(bytes.Length / 2) + 15] = changed;
+
+        fixture.Crash(recoveryPoint: 4, damage: storage => storage.WriteAllBytes(FirstLog, bytes, flush: false));
+
+        Assert.Equal(LogLoss.Middle, fixture.Log.LoadReport.Loss);
+        Assert.Equal([(0, 0L), (1, 1L)], fixture.Log.Epochs.Select(entry => (entry.Epoch, entry.StartOffset)));
     }
 
     [Fact]

@@ -71,6 +71,19 @@ public sealed class UnknownResultTests
     }
 
     [Fact]
+    public void A_later_commit_does_not_decide_a_transaction_whose_marker_was_cut_off()
+    {
+        _fixture.Config = LogConfig.Default with { FlushMessages = 1 };
+        Write(isFirstCommitted: false);
+        Flip(batch: 2, position: 70);
+        _fixture.Crash();
+
+        Append(Batches.Marker(commit: true, Producer, 0), AppendOrigin.Coordinator);
+
+        Assert.Equal("CorruptMessage", Read(1));
+    }
+
+    [Fact]
     public void The_refusal_outlasts_a_clean_restart_and_spares_other_readers()
     {
         Write(isFirstCommitted: false);

@@ -13,7 +13,9 @@ namespace Compat.Log.Loading;
 internal sealed partial class LogLoader
 {
     private readonly List<(long Offset, int Epoch)> _segmentEnds = [];
-    private bool _hasStoredEpochs;
+
+    // Recovery adapts the epochs to the batches, also to a changed one.
+    private EpochEntry[] _storedEpochs = [];
 
     private bool TryReadEnd(Segment segment, out long nextOffset)
     {
@@ -41,16 +43,23 @@ internal sealed partial class LogLoader
         List<EpochRun> found = ReadEpochRuns();
         List<EpochRun> runs = WithoutWrongBatches(found);
         bool hasWrongBatch = runs.Count < found.Count;
+        List<EpochRun> refuted = hasWrongBatch ? FindRefutedByFile(found) : [];
+        if (refuted.Count > 0)
+        {
+            runs = WithoutWrongBatches([.. found.Except(refuted)]);
+            _segments.ForEach(segment => segment.Verified.Clear());
+        }
+
         bool isFileWrong = runs.Exists(run => Contradicts(run.FirstOffset, run.Epoch) || Contradicts(run.LastOffset, run.Epoch));
 
         // Epochs go back when older metadata is restored. The file then omits earlier ones, as a cache of the batches does.
-        if (isFileWrong && Fill(new LeaderEpochCache(context.Storage, folder), found).Entries.SequenceEqual(Epochs.Entries))
+        if (isFileWrong && refuted.Count == 0 && Fill(new LeaderEpochCache(context.Storage, folder), found).Entries.SequenceEqual(Epochs.Entries))
         {
             return;
         }
 
         // The epoch of a batch has no checksum either. Where the two disagree, only another replica is sure to be right.
-        if (options.HasOtherReplicas && (hasWrongBatch || (isFileWrong && _hasStoredEpochs)))
+        if (options.HasOtherReplicas && (hasWrongBatch || (isFileWrong && _storedEpochs.Length > 0)))
         {
             NoteLoss(LogLoss.Middle);
         }
@@ -61,6 +70,13 @@ internal sealed partial class LogLoader
             LogMessages.EpochsRebuilt(context.Logger, folder.File(LogFiles.Epochs.Name));
         }
     }
+
+    // The file and the next batch agree against such a batch.
+    private List<EpochRun> FindRefutedByFile(List<EpochRun> found) =>
+        [.. found.SkipLast(1).Where((run, index) => run.IsOneBatch && StoredEpochOf(run.FirstOffset) == found[index + 1].Epoch)];
+
+    private int StoredEpochOf(long offset) =>
+        _storedEpochs.Where(entry => entry.StartOffset <= offset).Select(entry => entry.Epoch).LastOrDefault(RecordBatch.NoPartitionLeaderEpoch);
 
     private LeaderEpochCache Fill(LeaderEpochCache epochs, List<EpochRun> runs)
     {

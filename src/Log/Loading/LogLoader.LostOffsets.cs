@@ -10,6 +10,9 @@ namespace Compat.Log.Loading;
 /// <summary>Keeps the offsets of each loss for readers, which cannot tell a hole from compaction, or see a former end or a lost marker.</summary>
 internal sealed partial class LogLoader
 {
+    // The search for each batch reads up to a megabyte.
+    private const int MaxInspectedBatches = 1_000;
+
     private bool _hasCutEnd;
     private bool _hasLostFlushedEnd;
     private bool _hasUnreadableEnds;
@@ -79,6 +82,40 @@ internal sealed partial class LogLoader
         {
             DoubtOpenTransactions(producers, offset);
         }
+    }
+
+    // A coordinator writes only its latest marker again. The producer's next marker would decide a transaction that has lost an earlier one.
+    private void DoubtCutTransactions(Segment segment, InvalidEnd end, InvalidBytes invalid, Segment[] following)
+    {
+        bool hasLaterBatches = end.IsFollowedByBatch || following.Length > 0;
+        if (options.HasOtherReplicas || Config.FlushMessages != 1 || !hasLaterBatches || Producers.FirstInTransaction is null)
+        {
+            return;
+        }
+
+        if (invalid.IsAltered || HasFlushedMarker(FindBatchesAfter(segment, end, following).Take(MaxInspectedBatches)))
+        {
+            DoubtOpenTransactions(Producers, end.NextOffset);
+        }
+    }
+
+    // A producer continues only after the flush of its marker, which has also covered all earlier bytes.
+    private static bool HasFlushedMarker(IEnumerable<RecordBatchHeader> batches)
+    {
+        HashSet<long> ended = [];
+        foreach (RecordBatchHeader batch in batches)
+        {
+            if (batch.IsControl)
+            {
+                ended.Add(batch.ProducerId);
+            }
+            else if (batch.IsTransactional && ended.Contains(batch.ProducerId))
+            {
+                return true;
+            }
+        }
+
+        return false;
     }
 
     private void DoubtOpenTransactions(ProducerStates producers, long lossEnd)

@@ -155,7 +155,7 @@ internal sealed partial class LogLoader(LogContext context, LogFolder folder, Lo
         if (content.Has(LogFiles.Epochs.Name))
         {
             Epochs.Load(isDurable: options.IsDurable);
-            _hasStoredEpochs = Epochs.Earliest is not null;
+            _storedEpochs = [.. Epochs.Entries];
         }
 
         if (options.IsTopicIdRead && options.TopicId != Uuid.Zero)
@@ -392,6 +392,7 @@ internal sealed partial class LogLoader(LogContext context, LogFolder folder, Lo
 
         InvalidBytes invalid = segment.Inspect(end);
         KeepCutEnd(end, invalid, following);
+        DoubtCutTransactions(segment, end, invalid, following);
         if (following.Length == 0 && invalid.IsTorn && end.NextOffset >= options.RecoveryPoint && !(end.IsFollowedByBatch && options.IsDamageRefused))
         {
             KeepTornEnd(segment, end, invalid);
@@ -445,9 +446,10 @@ internal sealed partial class LogLoader(LogContext context, LogFolder folder, Lo
 
     // Each later batch must agree, because the first batches of a process know of no earlier flush.
     private static bool IsUnflushedEnd(Segment segment, InvalidEnd end, Segment[] following) =>
-        segment.FindBatches(end.Position, end.NextOffset)
-            .Concat(following.SelectMany(each => each.FindBatches(0, each.BaseOffset)))
-            .All(later => FlushMarks.WasUnflushed(end.NextOffset, later));
+        FindBatchesAfter(segment, end, following).All(later => FlushMarks.WasUnflushed(end.NextOffset, later));
+
+    private static IEnumerable<RecordBatchHeader> FindBatchesAfter(Segment segment, InvalidEnd end, Segment[] following) =>
+        segment.FindBatches(end.Position, end.NextOffset).Concat(following.SelectMany(each => each.FindBatches(0, each.BaseOffset)));
 
     private LogDamagedException Refusal(Segment segment, InvalidEnd end, string evidence)
     {

@@ -8,7 +8,8 @@ namespace Compat.Log.Segments;
 /// <summary>What follows the valid batches of a segment, and whether an interrupted write explains it.</summary>
 /// <param name="Length">The number of bytes up to the last one that is not zero.</param>
 /// <param name="IsTorn">Whether a write that has not reached the disk completely can have left them. Otherwise they are damaged.</param>
-internal readonly record struct InvalidBytes(int Length, bool IsTorn)
+/// <param name="IsAltered">Whether their first batch lacks no sector, so that no power failure explains it, however much was unflushed.</param>
+internal readonly record struct InvalidBytes(int Length, bool IsTorn, bool IsAltered)
 {
     // The smallest unit that a disk writes whole.
     private const int SectorBytes = 512;
@@ -23,19 +24,17 @@ internal readonly record struct InvalidBytes(int Length, bool IsTorn)
         int length = FindDataEnd(file, end.Position, size) - end.Position;
         if (length == 0)
         {
-            return new InvalidBytes(0, IsTorn: true);
+            return new InvalidBytes(0, IsTorn: true, IsAltered: false);
         }
 
         Span<byte> bytes = stackalloc byte[RecordBatch.HeaderSize];
         bytes.Clear();
         file.Read(bytes, end.Position);
         long batchEnd = end.Position + Math.Max(RecordBatch.HeaderSize, RecordBatchHeader.Read(bytes).SizeInBytes);
-        if (end.IsFollowedByBatch)
-        {
-            return new InvalidBytes(length, length <= MaxReorderedBytes && LacksSector(file, end, Math.Min(batchEnd, end.Position + length)));
-        }
-
-        return new InvalidBytes(length, batchEnd > size || LacksSector(file, end, batchEnd));
+        bool isIncomplete = end.IsFollowedByBatch
+            ? LacksSector(file, end, Math.Min(batchEnd, end.Position + length))
+            : batchEnd > size || LacksSector(file, end, batchEnd);
+        return new InvalidBytes(length, isIncomplete && (!end.IsFollowedByBatch || length <= MaxReorderedBytes), IsAltered: !isIncomplete);
     }
 
     // A sector that has missed a write still ends with zeros, from the start of the batch or from its own.
