@@ -44,6 +44,8 @@ internal sealed class LogFixture
     /// <summary>What the next open is told.</summary>
     public bool HasOtherReplicas { get; set; }
 
+    public bool WasEachMarkerFlushed { get; set; }
+
     /// <summary>The warnings and errors said since the log was last opened.</summary>
     public ListLogger Logger { get; private set; } = new(LogLevel.Warning);
 
@@ -101,6 +103,7 @@ internal sealed class LogFixture
         TopicId = TopicId,
         Config = Config,
         HasOtherReplicas = HasOtherReplicas,
+        WasEachMarkerFlushed = WasEachMarkerFlushed,
         LastStop = isClean ? LastStop.Flushed : LastStop.Crash,
         RecoveryPoint = recoveryPoint,
         LogStartOffset = logStartOffset,

@@ -73,7 +73,7 @@ public sealed class UnknownResultTests
     [Fact]
     public void A_later_commit_does_not_decide_a_transaction_whose_marker_was_cut_off()
     {
-        _fixture.Config = LogConfig.Default with { FlushMessages = 1 };
+        _fixture.WasEachMarkerFlushed = true;
         Write(isFirstCommitted: false);
         Flip(batch: 2, position: 70);
         _fixture.Crash();
@@ -81,6 +81,22 @@ public sealed class UnknownResultTests
         Append(Batches.Marker(commit: true, Producer, 0), AppendOrigin.Coordinator);
 
         Assert.Equal("CorruptMessage", Read(1));
+    }
+
+    [Fact]
+    public void A_hole_before_the_latest_marker_leaves_the_result_to_the_coordinator()
+    {
+        _fixture.WasEachMarkerFlushed = true;
+        Append(Batches.FromProducer(Producer, 0, 0, transactional: true));
+        Append(Batches.Of(1_700_000_000_000, "unflushed"));
+        Append(Batches.Marker(commit: true, Producer, 0), AppendOrigin.Coordinator);
+        byte[] bytes = _fixture.Storage.ReadAllBytes(PathOf(1))!;
+        bytes.AsSpan(_places[1].Position, _places[1].Size).Clear();
+
+        _fixture.Crash(damage: storage => storage.WriteAllBytes(PathOf(1), bytes, flush: false));
+
+        Assert.Equal(1, _fixture.Log.LogEndOffset);
+        Assert.Null(_fixture.Log.Damage.UnknownResults.FindFrom(0));
     }
 
     [Fact]

@@ -28,6 +28,9 @@ public sealed record LogLoadOptions
     /// <summary>Whether another replica could replace damaged records.</summary>
     internal bool HasOtherReplicas { get; init; }
 
+    /// <summary>Whether the last process flushed each transaction's marker before that producer's next records.</summary>
+    internal bool WasEachMarkerFlushed { get; init; }
+
     /// <summary>The checkpointed log start offset, or 0.</summary>
     public long LogStartOffset { get; init; }
 

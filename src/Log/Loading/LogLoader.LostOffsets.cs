@@ -85,21 +85,23 @@ internal sealed partial class LogLoader
     }
 
     // A coordinator writes only its latest marker again. The producer's next marker would decide a transaction that has lost an earlier one.
-    private void DoubtCutTransactions(Segment segment, InvalidEnd end, InvalidBytes invalid, Segment[] following)
+    private void DoubtCutTransactions(Segment segment, InvalidEnd end, Segment[] following)
     {
         bool hasLaterBatches = end.IsFollowedByBatch || following.Length > 0;
-        if (options.HasOtherReplicas || Config.FlushMessages != 1 || !hasLaterBatches || Producers.FirstInTransaction is null)
+        if (options.HasOtherReplicas || !options.WasEachMarkerFlushed || !hasLaterBatches || Producers.FirstInTransaction is null)
         {
             return;
         }
 
-        if (invalid.IsAltered || HasFlushedMarker(FindBatchesAfter(segment, end, following).Take(MaxInspectedBatches)))
+        // The damaged batch can be the marker itself.
+        IEnumerable<RecordBatchHeader> cut = segment.ReadInvalidHeader(end) is { IsControl: true } marker ? [marker] : [];
+        if (HasFlushedMarker(cut.Concat(FindBatchesAfter(segment, end, following).Take(MaxInspectedBatches))))
         {
             DoubtOpenTransactions(Producers, end.NextOffset);
         }
     }
 
-    // A producer continues only after the flush of its marker, which has also covered all earlier bytes.
+    // A producer continues only after the flush of its marker, which has also covered all earlier bytes. So no power failure explains the cut.
     private static bool HasFlushedMarker(IEnumerable<RecordBatchHeader> batches)
     {
         HashSet<long> ended = [];

@@ -392,7 +392,7 @@ internal sealed partial class LogLoader(LogContext context, LogFolder folder, Lo
 
         InvalidBytes invalid = segment.Inspect(end);
         KeepCutEnd(end, invalid, following);
-        DoubtCutTransactions(segment, end, invalid, following);
+        DoubtCutTransactions(segment, end, following);
         if (following.Length == 0 && invalid.IsTorn && end.NextOffset >= options.RecoveryPoint && !(end.IsFollowedByBatch && options.IsDamageRefused))
         {
             KeepTornEnd(segment, end, invalid);

@@ -5,15 +5,18 @@ namespace Compat.Log;
 /// <summary>Keeps a <see cref="LastRun"/> in every log directory. A broker whose data is deleted at its exit has none.</summary>
 public sealed partial class LogManager
 {
+    private LastRun? _lastRun;
+
     private IEnumerable<LogDirectory> DirectoriesWithLastRun => Directories.Where(directory => directory.IsOnline && _options.FlushOnClose);
 
-    /// <summary>The last run, if all directories agree on it; else null.</summary>
+    /// <summary>The last run, if all directories agree on it; else null. Logs that are opened later learn from it whether they were flushed.</summary>
     internal LastRun? ReadLastRun()
     {
         try
         {
             LastRun?[] runs = [.. Directories.Select(directory => directory.IsOnline ? LastRun.Read(_context.Storage, directory.Path) : null)];
-            return runs is [{ } first, ..] && runs.All(run => run?.BrokerEpoch == first.BrokerEpoch && first.Flushed.IsSameAs(run.Flushed)) ? first : null;
+            _lastRun = runs is [{ } first, ..] && runs.All(run => run?.BrokerEpoch == first.BrokerEpoch && first.Flushed.IsSameAs(run.Flushed)) ? first : null;
+            return _lastRun;
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {

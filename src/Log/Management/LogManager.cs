@@ -325,6 +325,7 @@ public sealed partial class LogManager : ILogPlaces, ILogOwner, IDisposable
                 CheckpointedEnd = formerEnd,
                 MustHaveExisted = hadFolder,
                 LastStop = directory.LastStop,
+                WasEachMarkerFlushed = _lastRun is { IsOfEarlierRelease: false } run && run.Flushed.Contains(partition.Topic),
             });
             if (log.LoadReport.WasStartInDoubt)
             {

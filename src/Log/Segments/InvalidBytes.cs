@@ -8,8 +8,7 @@ namespace Compat.Log.Segments;
 /// <summary>What follows the valid batches of a segment, and whether an interrupted write explains it.</summary>
 /// <param name="Length">The number of bytes up to the last one that is not zero.</param>
 /// <param name="IsTorn">Whether a write that has not reached the disk completely can have left them. Otherwise they are damaged.</param>
-/// <param name="IsAltered">Whether their first batch lacks no sector, so that no power failure explains it, however much was unflushed.</param>
-internal readonly record struct InvalidBytes(int Length, bool IsTorn, bool IsAltered)
+internal readonly record struct InvalidBytes(int Length, bool IsTorn)
 {
     // The smallest unit that a disk writes whole.
     private const int SectorBytes = 512;
@@ -24,17 +23,19 @@ internal readonly record struct InvalidBytes(int Length, bool IsTorn, bool IsAlt
         int length = FindDataEnd(file, end.Position, size) - end.Position;
         if (length == 0)
         {
-            return new InvalidBytes(0, IsTorn: true, IsAltered: false);
+            return new InvalidBytes(0, IsTorn: true);
         }
 
         Span<byte> bytes = stackalloc byte[RecordBatch.HeaderSize];
         bytes.Clear();
         file.Read(bytes, end.Position);
         long batchEnd = end.Position + Math.Max(RecordBatch.HeaderSize, RecordBatchHeader.Read(bytes).SizeInBytes);
-        bool isIncomplete = end.IsFollowedByBatch
-            ? LacksSector(file, end, Math.Min(batchEnd, end.Position + length))
-            : batchEnd > size || LacksSector(file, end, batchEnd);
-        return new InvalidBytes(length, isIncomplete && (!end.IsFollowedByBatch || length <= MaxReorderedBytes), IsAltered: !isIncomplete);
+        if (end.IsFollowedByBatch)
+        {
+            return new InvalidBytes(length, length <= MaxReorderedBytes && LacksSector(file, end, Math.Min(batchEnd, end.Position + length)));
+        }
+
+        return new InvalidBytes(length, batchEnd > size || LacksSector(file, end, batchEnd));
     }
 
     // A sector that has missed a write still ends with zeros, from the start of the batch or from its own.

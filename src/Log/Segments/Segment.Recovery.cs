@@ -116,6 +116,14 @@ internal sealed partial class Segment
         }
     }
 
+    /// <summary>The unverified header after the valid prefix; null if there is none.</summary>
+    public RecordBatchHeader? ReadInvalidHeader(InvalidEnd end)
+    {
+        using SharedFile file = Records.Acquire();
+        BatchHeaderScanner scanner = new(file.File, end.Position, Size, stackalloc byte[RecordBatch.HeaderSize]);
+        return scanner.MoveNext() ? scanner.Current : null;
+    }
+
     /// <inheritdoc cref="InvalidBytes"/>
     public InvalidBytes Inspect(InvalidEnd end)
     {
