@@ -39,7 +39,7 @@ internal sealed class CleanedTransactions
     /// <returns>Whether its transaction was aborted, so that its records can be dropped.</returns>
     public bool Pass(in RecordBatch batch)
     {
-        BeginUpTo(batch.LastOffset);
+        AdvanceTo(batch);
         if (!batch.IsTransactional)
         {
             return false;
@@ -62,7 +62,7 @@ internal sealed class CleanedTransactions
     public bool PassControl(in RecordBatch batch, out AbortedTransaction? aborted)
     {
         aborted = null;
-        BeginUpTo(batch.LastOffset);
+        AdvanceTo(batch);
         switch (TypeOf(batch))
         {
             case ControlRecordType.Abort when _aborted.Remove(batch.ProducerId, out OngoingAbort? transaction) && transaction.HasBatches:
@@ -88,12 +88,24 @@ internal sealed class CleanedTransactions
         return null;
     }
 
-    private void BeginUpTo(long offset)
+    // A marker can be lost with its segment. Its offset then ends the abort, which would otherwise drop the producer's later commits.
+    private void AdvanceTo(in RecordBatch batch)
     {
-        while (_upcoming.TryPeek(out AbortedTransaction transaction, out long firstOffset) && firstOffset <= offset)
+        while (_upcoming.TryPeek(out AbortedTransaction transaction, out long firstOffset) && firstOffset <= batch.LastOffset)
         {
             _upcoming.Dequeue();
+            EndBefore(transaction.ProducerId, firstOffset);
             _aborted.TryAdd(transaction.ProducerId, new OngoingAbort(transaction));
+        }
+
+        EndBefore(batch.ProducerId, batch.BaseOffset);
+    }
+
+    private void EndBefore(long producerId, long offset)
+    {
+        if (_aborted.TryGetValue(producerId, out OngoingAbort? ongoing) && ongoing.Transaction.LastOffset < offset)
+        {
+            _aborted.Remove(producerId);
         }
     }
 

@@ -22,6 +22,15 @@ public class CleanedTransactionsTests
     }
 
     [Fact]
+    public void An_abort_whose_marker_is_lost_ends_at_that_offset()
+    {
+        _transactions.Add(new AbortedTransaction(7, 0, 2, 3), new AbortedTransaction(7, 3, 5, 6));
+
+        Assert.True(_transactions.Pass(Data(4, producerId: 7)));
+        Assert.False(_transactions.Pass(Data(6, producerId: 7)));
+    }
+
+    [Fact]
     public void The_same_transaction_made_known_twice_is_one()
     {
         AbortedTransaction aborted = new(7, 0, 2, 3);
