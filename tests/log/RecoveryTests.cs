@@ -89,6 +89,18 @@ public class RecoveryTests
     }
 
     [Fact]
+    public void A_lost_first_segment_is_no_deletion_that_other_replicas_follow()
+    {
+        LogFixture fixture = ThreeSegmentsOfTwo();
+        fixture.Log.Close();
+        fixture.Storage.DeleteFile(FirstLog);
+
+        fixture.Reopen(isClean: true, recoveryPoint: 6, logStartOffset: 1);
+
+        Assert.Equal((2, 1), (fixture.Log.LogStartOffset, fixture.Log.StoredStart.DeletedBelow));
+    }
+
+    [Fact]
     public void Zeros_behind_the_last_batch_are_cut_off()
     {
         (LogFixture fixture, int[] ends) = ThreeBatches();

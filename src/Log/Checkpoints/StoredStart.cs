@@ -36,8 +36,11 @@ internal sealed class StoredStart(PartitionLog log, LogContext context, LogFolde
     /// <summary>The highest start offset that is known to survive a power failure. Only deletions up to it may be confirmed.</summary>
     public long Offset => Volatile.Read(ref _offset);
 
-    /// <summary>The offset below which records were deleted on purpose. A lost first segment raises the log start offset, but not this one.</summary>
-    public long DeletedBelow => Math.Min(Math.Max(foundOffset, Offset), log.LogStartOffset);
+    /// <summary>The offset to store. A lost first segment raises the log start offset, but not this one: other replicas would delete those records too.</summary>
+    public long Intended => log.Damage.FindLostStart() ?? log.LogStartOffset;
+
+    /// <summary>The offset below which records were durably deleted on purpose.</summary>
+    public long DeletedBelow => Math.Min(Math.Max(foundOffset, Offset), Intended);
 
     /// <summary>Whether the log start offset may be confirmed without <see cref="StartOffsets.Store"/>.</summary>
     public bool IsCurrent => Offset == log.LogStartOffset;
@@ -48,7 +51,7 @@ internal sealed class StoredStart(PartitionLog log, LogContext context, LogFolde
     private bool IsWithdrawn => _withdrawal is Withdrawal.Begun or Withdrawal.Erased;
 
     // As with the checkpoint, the deleted records must be durable first.
-    private bool NeedsCopy => NeedsEntry && log.LogStartOffset > copy.Offset && log.RecoveryPoint >= log.LogStartOffset;
+    private bool NeedsCopy => NeedsEntry && Intended > copy.Offset && log.RecoveryPoint >= log.LogStartOffset;
 
     /// <summary>Makes a deletion durable whose records are still in a segment.</summary>
     /// <exception cref="IOException">The device fails or is full.</exception>
@@ -171,7 +174,7 @@ internal sealed class StoredStart(PartitionLog log, LogContext context, LogFolde
         {
             if (NeedsCopy && !log.IsDeleted && !log.IsFailed)
             {
-                copy.Write(log.LogStartOffset);
+                copy.Write(Intended);
             }
         }
         catch (StorageFullException)

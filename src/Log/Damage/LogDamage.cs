@@ -158,6 +158,20 @@ internal sealed class LogDamage(PartitionLog log, LogContext context, LogFolder 
         return false;
     }
 
+    /// <summary>The offset at which the log began before it lost its first segments; null if no such loss has set its start.</summary>
+    public long? FindLostStart()
+    {
+        foreach (LostOffsets hole in _holes)
+        {
+            if (hole.To == log.LogStartOffset && hole.To == log.FirstSegmentOffset)
+            {
+                return hole.From;
+            }
+        }
+
+        return null;
+    }
+
     /// <summary>The losses that a replay from an offset passes, in their order.</summary>
     public Queue<LostOffsets> FindKnownLosses(long fromOffset)
     {

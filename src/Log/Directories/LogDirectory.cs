@@ -25,7 +25,7 @@ public sealed partial class LogDirectory : IDisposable
         _context = context;
         Path = path;
         RecoveryPoints = new(context, PathOf(RecoveryPointsName), log => log.RecoveryPointToStore);
-        LogStartOffsets = new(context, PathOf(StartOffsetsName), log => log.StoredStart.NeedsEntry ? log.LogStartOffset : null) { HasStartOffsets = true };
+        LogStartOffsets = new(context, PathOf(StartOffsetsName), log => log.StoredStart.NeedsEntry ? log.StoredStart.Intended : null) { HasStartOffsets = true };
         HighWatermarks = new(context, PathOf("replication-offset-checkpoint"), log => log.HighWatermark);
         CleanedOffsets = new(context, PathOf("cleaner-offset-checkpoint"), log => log.CleanedOffset);
     }
