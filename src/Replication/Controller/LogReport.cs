@@ -41,7 +41,8 @@ internal sealed record LogReport(int BrokerId, long BrokerEpoch, DescribeReplica
         if (!hasMore || !otherHasMore)
         {
             // If the other replica has deleted the epochs in question, only committed records show that this log continues it.
-            bool continuesOther = shared is not null || other.Log.EndOffset == 0;
+            // A log without records has nothing to differ in.
+            bool continuesOther = shared is not null || other.Log.EndOffset == 0 || (other.Log.Epochs is [] && Log.HighWatermark == other.Log.EndOffset);
             return hasMore && (continuesOther || Log.HighWatermark > other.Log.EndOffset || hasCommittedMore || !isOtherTrusted);
         }
 

@@ -23,6 +23,7 @@ public class LogChoiceTests
     [InlineData("nor a replica that has committed more", 2, "0 0 !", "1@0 15 15", "1@0 2@10 12 10")]
     [InlineData("committed records beat the last leader's other ones", 2, "1@0 15 10", "1@0 2@10 12 12")]
     [InlineData("an old end does not beat a leader that has deleted its epoch", 1, "100 100", "1@0 120 50")]
+    [InlineData("an older copy that has deleted all its records gives way", 2, "37 37", "1@37 39 37")]
     [InlineData("a replica without a log never leads", 2, "-1 -1 !", "0 0")]
     [InlineData("no replica has a log", null, "-1 -1 !", "-1 -1 !")]
     public void The_best_log_leads(string rule, int? expected, params string[] logs)
