@@ -127,6 +127,9 @@ public sealed partial class PartitionLog
     internal SegmentBounds BoundsOf(SegmentList segments, int index, LogOffsetMetadata end) => new(
         segments[index].BaseOffset, LimitOf(segments[index], end), index + 1 < segments.Count ? segments[index + 1].BaseOffset : end.Offset, _epochFor);
 
+    /// <summary>Finds the leader epoch of an offset.</summary>
+    internal Func<long, int> EpochLookup => _epochFor;
+
     // How much of a segment lies before a bound.
     private static int LimitOf(Segment segment, LogOffsetMetadata bound)
     {
@@ -183,7 +186,7 @@ public sealed partial class PartitionLog
         if (aborted is not null && Damage.UnknownResults.FindFrom(offset) is { } unknown)
         {
             // A consumer in a gap before the range would get empty responses for good.
-            if (unknown.From <= offset || this.IsGap(offset, unknown.From))
+            if (unknown.From <= offset || !this.HasBatchIn(offset, unknown.From))
             {
                 return Result(Damage.RefuseUnknown(unknown), RecordsPayload.Empty, end, null) with { DamagedOffsets = (Math.Min(offset, unknown.From), unknown.To) };
             }

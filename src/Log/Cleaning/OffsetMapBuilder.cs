@@ -43,7 +43,7 @@ internal sealed class OffsetMapBuilder(OffsetMap map, int maxRecordBytes, Action
 
     private bool AddSegment(Segment segment, LogToClean dirty, int chunkBytes)
     {
-        foreach (RecordBatch batch in SegmentWalk.Batches(segment, dirty.FirstDirtyOffset, chunkBytes))
+        foreach (RecordBatch batch in SegmentWalk.Batches(dirty.Log, segment, dirty.FirstDirtyOffset, chunkBytes))
         {
             if (batch.BaseOffset >= dirty.MapEnd)
             {

@@ -8,7 +8,7 @@ internal static class SegmentWalk
 {
     /// <summary>The batches of a segment, starting at the one that contains an offset. Each is valid until the next is read.</summary>
     /// <exception cref="LogCleaningException">The segment is damaged or cannot be read.</exception>
-    public static IEnumerable<RecordBatch> Batches(Segment segment, long fromOffset, int chunkBytes)
+    public static IEnumerable<RecordBatch> Batches(PartitionLog log, Segment segment, long fromOffset, int chunkBytes)
     {
         if (segment.Size == 0)
         {
@@ -17,7 +17,7 @@ internal static class SegmentWalk
 
         using BatchReader reader = Reading(segment, () => segment.OpenReader(fromOffset, segment.Size, chunkBytes));
         Func<bool> moveNext = reader.MoveNext;
-        Func<string?> verify = () => reader.Verify(segment.BaseOffset);
+        Func<string?> verify = () => reader.Verify(segment.BaseOffset, epochFor: log.EpochLookup);
         while (Reading(segment, moveNext))
         {
             // The cleaner's output counts as verified.

@@ -77,11 +77,12 @@ internal sealed class BatchReader(IStorageFile file, int position, int end, int 
     /// <summary>Why the current batch is corrupt, or null. Call it once for each batch, because it compares neighbors.</summary>
     /// <param name="baseOffset">The lowest offset of the segment.</param>
     /// <param name="endOffset">The offset after the segment, if it is known.</param>
-    public string? Verify(long baseOffset, long endOffset = long.MaxValue)
+    /// <param name="epochFor">The leader epoch of an offset, if the log's epochs are loaded.</param>
+    public string? Verify(long baseOffset, long endOffset = long.MaxValue, Func<long, int>? epochFor = null)
     {
         if (_order?.Place.Position != Position)
         {
-            _order = new BatchOrder(file, new SegmentBounds(baseOffset, end, endOffset), new BatchPlace(Position, _order?.Place.NextOffset ?? baseOffset));
+            _order = new BatchOrder(file, new SegmentBounds(baseOffset, end, endOffset, epochFor), new BatchPlace(Position, _order?.Place.NextOffset ?? baseOffset));
         }
 
         return _order.Verify(Current);

@@ -152,6 +152,21 @@ public class CleanerTests
     }
 
     [Fact]
+    public void A_changed_leader_epoch_is_not_copied()
+    {
+        const int EpochLowByte = 15;
+        CleaningFixture fixture = new();
+        Array.ForEach(["a", "b", "c"], key => fixture.Append((key, "1")));
+        string path = $"{fixture.Fixture.Directory}/00000000000000000000.log";
+        using (IStorageFile file = fixture.Storage.Open(path, StorageOpenMode.Existing))
+        {
+            file.Write([9], (file.Length / 3) + EpochLowByte);
+        }
+
+        Assert.Throws<LogCleaningException>(() => fixture.RollAndClean());
+    }
+
+    [Fact]
     public void A_marker_goes_once_its_records_are_gone_and_its_time_has_come()
     {
         CleaningFixture fixture = new();

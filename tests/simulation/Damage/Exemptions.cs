@@ -57,10 +57,26 @@ internal static class Exemptions
     public static bool HasOnlyStartOffsets(SimulationContext context, string path) =>
         MayHaveTornWrite(context) && Path.GetFileName(path) == LogDirectory.StartOffsetsName;
 
-    /// <summary>The checksum does not cover a batch's offset. After a crash, nothing contradicts a higher one in the last batch of a log.</summary>
-    public static bool IsUncheckedByte(DiskCopy disk, string path, int position) =>
-        !disk.IsCleanlyStopped && DiskCopy.PartitionOf(path) is { } partition && disk.BatchesOf(partition) is [.., var last]
-        && last.Path == path && position >= last.Position && position < last.Position + sizeof(long);
+    /// <summary>
+    /// The checksum covers neither a batch's offset nor its leader epoch. After a crash, nothing contradicts a higher offset in the last batch of a log.
+    /// A single broker also needs the next batch of the segment to refute an epoch.
+    /// </summary>
+    public static bool IsUncheckedByte(SimulationContext context, DiskCopy disk, string path, int position)
+    {
+        const int EpochPosition = 12;
+        List<PlacedBatch> batches = DiskCopy.PartitionOf(path) is { } partition ? disk.BatchesOf(partition) : [];
+        if (batches.FindLast(placed => placed.Path == path) is not { } last)
+        {
+            return false;
+        }
+
+        return (position - last.Position) switch
+        {
+            >= 0 and < sizeof(long) => !disk.IsCleanlyStopped && batches[^1].Path == path,
+            >= EpochPosition and < EpochPosition + sizeof(int) => context.Brokers.Count == 1,
+            _ => false,
+        };
+    }
 
     /// <summary>What the only replica of the damaged partition may lose; null for nothing.</summary>
     public static Loss? OfOnlyReplica(Injury injury, Backup backup, TopicPartition partition)
@@ -98,11 +114,15 @@ internal static class Exemptions
         // The hit batches are gone. A contradiction between two headers does not show which one is wrong, and each hit batch may have been a marker.
         PlacedBatch? next = all.Find(placed => placed.Batch.BaseOffset > hit[^1].Batch.LastOffset);
         long to = next?.Batch.BaseOffset ?? hit[^1].Batch.NextOffset;
+
+        // If the start cannot follow a segment's headers, the loss reaches to the next segment for it.
+        long segmentEnd = injury.Before.SegmentsOf(partition).Select(DiskCopy.OffsetOf).FirstOrDefault(offset => offset >= to, to);
+        long markerEnd = FindOpenTransaction(all, to) is null ? to : FindMarkerEnd(all, to);
         return new Loss
         {
             Hit = new(from, to),
             Suspect = new(earlier.LastOrDefault()?.Batch.BaseOffset ?? 0, next?.Batch.NextOffset ?? to),
-            Unknown = new(FindEarliestBeginning(all, from), FindOpenTransaction(all, to) is null ? to : FindMarkerEnd(all, to)),
+            Unknown = new(FindEarliestBeginning(all, from), FindEarliestBeginning(all, from) < from ? Math.Max(segmentEnd, markerEnd) : markerEnd),
         };
     }
 

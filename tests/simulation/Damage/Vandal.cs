@@ -84,7 +84,7 @@ internal sealed class Vandal(SimulationContext context, SimulatedBroker broker, 
 
         byte[] content = [.. _before[path]];
         int position = harm == Harm.Digit ? PickDigit(content) : PickPosition(content.Length);
-        while (harm is Harm.Bit or Harm.Byte && Exemptions.IsUncheckedByte(_before, path, position))
+        while (harm is Harm.Bit or Harm.Byte or Harm.Digit && Exemptions.IsUncheckedByte(context, _before, path, position))
         {
             position++;
         }
