@@ -101,6 +101,19 @@ public class RecoveryTests
     }
 
     [Fact]
+    public void An_emptied_segment_above_the_checkpoint_is_no_work_of_compaction()
+    {
+        LogFixture fixture = ThreeSegmentsOfTwo();
+        fixture.Log.Flush();
+        fixture.Log.Roster.Update();
+        fixture.Config = fixture.Config with { CleanupCompact = true };
+
+        fixture.Crash(damage: storage => storage.WriteAllBytes($"{fixture.Directory}/00000000000000000002.log", [], flush: false));
+
+        Assert.Equal(LogLoss.Middle, fixture.Log.LoadReport.Loss);
+    }
+
+    [Fact]
     public void Zeros_behind_the_last_batch_are_cut_off()
     {
         (LogFixture fixture, int[] ends) = ThreeBatches();

@@ -117,17 +117,19 @@ internal sealed partial class LogLoader
                     ReportMissing(next, nextBase, LogLoss.Middle, $"{segment} is damaged: {damage}");
                 }
             }
-            else if (IsHole(next, nextBase) || WasLonger(segment, next, nextBase) || _missingSegments.Exists(missing => missing >= next && missing < nextBase))
+            else if (IsHole(next, nextBase) || WasLonger(segment, next, nextBase) || IsKnownHole(segment, next, nextBase))
             {
                 ReportMissing(next, nextBase, LogLoss.Middle, "a segment is gone or too short");
             }
         }
     }
 
+    private bool IsKnownHole(Segment segment, long next, long nextBase) =>
+        (next < nextBase && _shortSegments.Contains(segment.BaseOffset)) || _missingSegments.Exists(missing => missing >= next && missing < nextBase);
+
     // A gap may come from compaction, but that writes a new index too. A power failure can leave an outdated index, so only a log that can be
     // copied again acts on this evidence.
-    private bool WasLonger(Segment segment, long next, long nextBase) =>
-        next < nextBase && (_shortSegments.Contains(segment.BaseOffset) || (options.HasOtherReplicas && segment.IsIndexedFrom(next)));
+    private bool WasLonger(Segment segment, long next, long nextBase) => next < nextBase && options.HasOtherReplicas && segment.IsIndexedFrom(next);
 
     // A truncation would give the offsets of acknowledged records to others, and consumers would never learn of the damage.
     private bool TryKeepDamagedEnd(Segment segment, InvalidEnd end)

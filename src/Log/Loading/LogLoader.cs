@@ -283,9 +283,9 @@ internal sealed partial class LogLoader(LogContext context, LogFolder folder, Lo
                 break;
             }
 
-            if (index > first && _missingSegments.Exists(missing => missing >= _recoveredTo && missing < segment.BaseOffset))
+            if (index > first && IsKnownHole(_segments[index - 1], _recoveredTo, segment.BaseOffset))
             {
-                ReportMissing(_recoveredTo, segment.BaseOffset, LogLoss.Middle, "a segment is gone");
+                ReportMissing(_recoveredTo, segment.BaseOffset, LogLoss.Middle, "a segment is gone or too short");
             }
 
             _recoveredTo = segment.BaseOffset;

@@ -122,7 +122,7 @@ internal static class Exemptions
         {
             Hit = new(from, to),
             Suspect = new(earlier.LastOrDefault()?.Batch.BaseOffset ?? 0, next?.Batch.NextOffset ?? to),
-            Unknown = new(FindEarliestBeginning(all, from), FindEarliestBeginning(all, from) < from ? Math.Max(segmentEnd, markerEnd) : markerEnd),
+            Unknown = new(FindEarliestBeginning(all, from), FindEarliestBeginning(all, from) < first.Batch.BaseOffset ? Math.Max(segmentEnd, markerEnd) : markerEnd),
         };
     }
 
