@@ -148,7 +148,8 @@ internal sealed class DamageRun : WitnessedRun
         }
 
         await EndNodesAsync(moment);
-        return new Vandal(Context, Victim, Random);
+        bool hasOnlyCopy = Exemptions.HasOnlyCopy(Context.Plan, moment);
+        return new Vandal(Context, Victim, Random) { IsSpared = path => hasOnlyCopy && Exemptions.HasOnlyStartOffsets(Context, path) };
     }
 
     /// <summary>Stops a node and changes the metadata. Returns the active controller.</summary>

@@ -55,7 +55,7 @@ internal static class Exemptions
 
     /// <summary>The copies of the start offsets are not flushed. If a power failure takes them, the only replica has nothing but the checkpoint.</summary>
     public static bool HasOnlyStartOffsets(SimulationContext context, string path) =>
-        MayHaveTornWrite(context) && Path.GetFileName(path) == LogDirectory.StartOffsetsName;
+        context.Story.HasLostPower && Path.GetFileName(path) == LogDirectory.StartOffsetsName;
 
     /// <summary>
     /// The checksum covers neither a batch's offset nor its leader epoch. After a crash, nothing contradicts a higher offset in the last batch of a log.
