@@ -51,5 +51,11 @@ internal static class KeptSeeds
             + "log.flush.offset.checkpoint.interval.ms=3000,log.index.size.max.bytes=240,log.retention.check.interval.ms=100,no-consumer-group=on,"
             + "no-transformers=on,no-workers=on,one-disk=on,retention.bytes=0,retention.ms=1,segment.bytes=4000,"
             + "share.coordinator.snapshot.update.records.per.snapshot=5,share.coordinator.state.topic.prune.interval.ms=3000,trimmed=on,unclean=request"),
+
+        // A broker with a new disk reported the lost log of a deleted topic as an error of its successor.
+        (915588138, "crash-points=on,delete-records=300,diverging=on,flush=on,haste=4,log.flush.interval.ms=2000,log.flush.offset.checkpoint.interval.ms=200,"
+            + "log.flush.start.offset.checkpoint.interval.ms=3000,log.retention.check.interval.ms=3000,log.roll.ms=3000,moved-clocks=on,new-disk=second,"
+            + "no-classic-group=on,no-consumers=on,no-readers=on,no-workers=on,one-disk=on,outage=on,pace=8,quick-disk=on,recreated=on,shared-stream=on,"
+            + "strike-kinds=4,trimmed=on,unclean=request"),
     ];
 }

@@ -8,7 +8,7 @@ namespace Compat.Replication.Partitions;
 public sealed partial class PartitionRegistry
 {
     // Logged after the registration. Until then the replicas may be those of another running broker with the same id.
-    private readonly Dictionary<TopicPartition, IOException> _openFailures = [];
+    private readonly Dictionary<TopicPartition, (Uuid TopicId, IOException Failure)> _openFailures = [];
 
     /// <summary>Whether this broker no longer has a log directory. It cannot tell while one is offline.</summary>
     internal bool IsReplaced(Uuid directoryId) =>
@@ -16,10 +16,10 @@ public sealed partial class PartitionRegistry
 
     private void LogOpenFailures()
     {
-        foreach ((TopicPartition name, IOException failure) in _openFailures)
+        foreach ((TopicPartition name, (Uuid topicId, IOException failure)) in _openFailures)
         {
-            // A reassignment or a deletion may have removed the replica since.
-            if (_latest.Topics.Partition(name)?.Replicas.Contains(options.BrokerId) != true)
+            // A reassignment or a deletion may have removed the replica since, and another topic may have the name.
+            if (!_latest.Topics.TryGet(topicId, out _) || _latest.Topics.Partition(name)?.Replicas.Contains(options.BrokerId) != true)
             {
                 continue;
             }

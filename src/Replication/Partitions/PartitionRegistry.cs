@@ -346,7 +346,7 @@ public sealed partial class PartitionRegistry(
         {
             _awaitingSpace.Remove((topicId, name.Partition));
             // The other partitions keep serving. Until its next change, this one is treated as if another broker led it.
-            _openFailures[name] = e;
+            _openFailures[name] = (topicId, e);
             if (_isRegistered)
             {
                 LogOpenFailures();
