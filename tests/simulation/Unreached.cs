@@ -23,6 +23,8 @@ internal static class Unreached
         ["ReplicaCopies.LogOldRecordsStay"] = "It needs a replica that is elected or damaged again during its copy, which only a rare coincidence of faults causes.",
         ["ReplicaHealer.LogFailed"] = "It needs a disk that fails within a step of healing, which only a rare coincidence of faults causes.",
         ["RuntimeLog.BatchCorrupt"] = "It needs a malformed batch with a valid checksum, which no broker writes.",
+        ["FollowedPartitions.LogRepeatedTruncation"] = "It needs a leader whose epochs contradict its batches, and each start corrects those; DivergenceTests covers the refusal.",
+        ["LogMessages.LossesUnreadable"] = "It needs damage to the file that lists an earlier damage; UnknownResultTests and ReplayDamageTests cover it.",
         ["KRaftQuorum.LogBusy"] = "A node must win an election while it opens its logs, which takes no virtual time.",
         ["HungDiskMonitor.LogHung"] = "A file operation must block its thread, and the simulation has only one; HungDiskTests covers it.",
         ["HungDiskMonitor.LogResponds"] = "A file operation must block its thread, and the simulation has only one; HungDiskTests covers it.",
