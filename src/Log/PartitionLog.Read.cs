@@ -127,9 +127,6 @@ public sealed partial class PartitionLog
     internal SegmentBounds BoundsOf(SegmentList segments, int index, LogOffsetMetadata end) => new(
         segments[index].BaseOffset, LimitOf(segments[index], end), index + 1 < segments.Count ? segments[index + 1].BaseOffset : end.Offset, _epochFor);
 
-    /// <summary>Finds the leader epoch of an offset.</summary>
-    internal Func<long, int> EpochLookup => _epochFor;
-
     // How much of a segment lies before a bound.
     private static int LimitOf(Segment segment, LogOffsetMetadata bound)
     {

@@ -57,5 +57,9 @@ internal static class KeptSeeds
             + "log.flush.start.offset.checkpoint.interval.ms=3000,log.retention.check.interval.ms=3000,log.roll.ms=3000,moved-clocks=on,new-disk=second,"
             + "no-classic-group=on,no-consumers=on,no-readers=on,no-workers=on,one-disk=on,outage=on,pace=8,quick-disk=on,recreated=on,shared-stream=on,"
             + "strike-kinds=4,trimmed=on,unclean=request"),
+
+        // A consumer in a gap before an unknown result got empty responses, because the next batch was unreadable.
+        (880000539, "backup=Empty,compression.type=zstd,early-checkpoints=on,ending=Stop,harm-file=.log,harm=Bit,log.flush.interval.ms=50,"
+            + "log.index.size.max.bytes=240,log.retention.check.interval.ms=700,log.roll.ms=3000,scenario=single-damage,segment.bytes=200,tombstone-ms=1500"),
     ];
 }

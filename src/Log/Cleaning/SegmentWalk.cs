@@ -17,7 +17,8 @@ internal static class SegmentWalk
 
         using BatchReader reader = Reading(segment, () => segment.OpenReader(fromOffset, segment.Size, chunkBytes));
         Func<bool> moveNext = reader.MoveNext;
-        Func<string?> verify = () => reader.Verify(segment.BaseOffset, epochFor: log.EpochLookup);
+        Func<long, int> epochFor = log.EpochForOffset;
+        Func<string?> verify = () => reader.Verify(segment.BaseOffset, epochFor: epochFor);
         while (Reading(segment, moveNext))
         {
             // The cleaner's output counts as verified.
