@@ -39,7 +39,7 @@ public sealed record GroupCoordinatorConfig(SettingReader Read = default) : Sett
     public int OffsetMetadataMaxBytes { get; init; } = Read.Int("offset.metadata.max.bytes", 4096, null,
         "Maximum size in bytes of the metadata stored with a committed offset.");
 
-    public long OffsetsRetentionMs { get; init; } = 60_000L * Read.Int("offsets.retention.minutes", 10_080, AtLeast(1),
+    public long OffsetsRetentionMs { get; init; } = 60_000L * Read.Protective.Int("offsets.retention.minutes", 10_080, AtLeast(1),
         "Time in minutes after which the offsets of an empty group expire.");
 
     public long OffsetsRetentionCheckIntervalMs { get; init; } = ConfigTime.TimerMs(Read.Long("offsets.retention.check.interval.ms", 600_000, AtLeast(1),

@@ -8,7 +8,7 @@ namespace Compat.Log.Cleaning;
 /// <summary>The settings of compaction.</summary>
 public sealed record LogCleanerOptions(SettingReader Read = default) : SettingSet
 {
-    public bool IsEnabled { get; init; } = Read.Bool("log.cleaner.enable", true,
+    public bool IsEnabled { get; init; } = Read.Protective.Bool("log.cleaner.enable", true,
         "Whether log compaction runs. If false, compacted topics keep growing, including the internal topics.");
 
     public int Threads { get; init; } = Read.ClusterWide.ThreadCount.Int("log.cleaner.threads", 1, AtLeast(0),

@@ -56,10 +56,10 @@ public sealed record LogConfig(SettingReader Read = default) : SettingSet
     private readonly (bool Compact, bool Delete) _cleanup = CleanupOf(Read.Removal.Topic("log.cleanup.policy").List("cleanup.policy", "delete", ListOf(true, false, "compact", "delete"),
         "Cleanup of old records: delete removes segments past the retention limits, and compact keeps the latest record of each key. The two can be combined. An empty list keeps all records."));
 
-    public long FlushMessages { get; init; } = Read.Topic("log.flush.interval.messages").Long("flush.messages", long.MaxValue, AtLeast(1),
+    public long FlushMessages { get; init; } = Read.Protective.Topic("log.flush.interval.messages").Long("flush.messages", long.MaxValue, AtLeast(1),
         "Number of records after which the log is flushed to disk. With 1, every acknowledged write survives a power failure. With the largest value, no response waits for a flush.");
 
-    public long FlushMs { get; init; } = Read.Topic("log.flush.interval.ms",
+    public long FlushMs { get; init; } = Read.Protective.Topic("log.flush.interval.ms",
             Fallback("log.flush.scheduler.interval.ms", ConfigType.Long, 1, long.MaxValue, null, "Default of flush.ms if log.flush.interval.ms is not set. Apache Kafka also uses it as the interval between flush checks. This broker flushes each log at its own deadline."))
         .Long("flush.ms", long.MaxValue, AtLeast(0),
             "Time in milliseconds after which the log is flushed to disk, if flush.messages has not caused that sooner.");
@@ -67,7 +67,7 @@ public sealed record LogConfig(SettingReader Read = default) : SettingSet
     public long FileDeleteDelayMs { get; init; } = Read.Topic("log.segment.delete.delay.ms").Long("file.delete.delay.ms", 60_000, AtLeast(0),
         "Delay in milliseconds between removing a file from the log and deleting it from disk.");
 
-    public int MinInsyncReplicas { get; init; } = Read.Topic("min.insync.replicas").Int("min.insync.replicas", 1, AtLeast(1),
+    public int MinInsyncReplicas { get; init; } = Read.Protective.Topic("min.insync.replicas").Int("min.insync.replicas", 1, AtLeast(1),
         "Minimum number of in-sync replicas, including the leader, required to accept a write with acks=all.");
 
     public TimestampType MessageTimestampType { get; init; } = TimestampTypeOf(Read.Removal.Topic("log.message.timestamp.type").Text("message.timestamp.type", "CreateTime", OneOf("CreateTime", "LogAppendTime"),
@@ -117,7 +117,7 @@ public sealed record LogConfig(SettingReader Read = default) : SettingSet
     public bool TakesDeadLetters { get; init; } = Read.Removal.Topic().Bool(DeadLettersSetting, false,
         "Whether share groups can use this topic as a dead-letter topic (KIP-1191).");
 
-    public bool UncleanLeaderElectionEnable { get; init; } = Read.Topic("unclean.leader.election.enable").Bool("unclean.leader.election.enable", false,
+    public bool UncleanLeaderElectionEnable { get; init; } = Read.Protective.Topic("unclean.leader.election.enable").Bool("unclean.leader.election.enable", false,
         "Whether a replica outside the ISR can become leader if no in-sync replica is available. Such an election can lose records.");
 
     public ThrottledReplicas LeaderThrottledReplicas { get; init; } = ThrottledReplicas.From(Read.Topic().List("leader.replication.throttled.replicas", "", ThrottledReplicas.Rule,

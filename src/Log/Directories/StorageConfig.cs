@@ -18,8 +18,8 @@ public record StorageConfig(SettingReader Read = default) : SettingSet
 
     /// <summary>The log directories as absolute paths; at least one.</summary>
     public IReadOnlyList<string> LogDirs { get; init; } = FullPaths(
-        Read.Path.List("log.dir", "/tmp/kafka-logs", ListOf(false, false), "Directory for log data. Used if log.dirs is not set."),
-        Read.Path.List("log.dirs", null, ListOf(false, true), "Comma-separated directories for log data. If not set, log.dir is used."));
+        Read.Protective.Path.List("log.dir", "/tmp/kafka-logs", ListOf(false, false), "Directory for log data. Used if log.dirs is not set."),
+        Read.Protective.Path.List("log.dirs", null, ListOf(false, true), "Comma-separated directories for log data. If not set, log.dir is used."));
 
     public IReadOnlyList<string> CordonedEntries { get; init; } = Read.PerBroker.Path.List(CordonedSetting, "", ListOf(true, true),
         "Entries of log.dirs that accept no new replicas, or * for all entries.");
@@ -27,7 +27,7 @@ public record StorageConfig(SettingReader Read = default) : SettingSet
     public long MaxMemoryBytes { get; init; } = Read.Long(MaxMemorySetting, long.MaxValue, AtLeast(1),
         "Maximum bytes that each broker of a test cluster stores in memory. At the limit, it rejects records as on a full disk. By default, only the memory of the process limits them. It does not affect data on a disk.");
 
-    public string? MetadataLogDir { get; init; } = Read.Path.Text("metadata.log.dir", null, null,
+    public string? MetadataLogDir { get; init; } = Read.Protective.Path.Text("metadata.log.dir", null, null,
         "Directory for the metadata log. If not set, the first log directory is used.") is { } directory ? Path.GetFullPath(directory) : null;
 
     public int RecoveryThreadsPerDataDir { get; init; } = Read.ClusterWide.ThreadCount.Int("num.recovery.threads.per.data.dir", 2, AtLeast(1),

@@ -47,6 +47,9 @@ public sealed record ConfigDefinition(string Name, ConfigType Type, object? Defa
     /// <summary>The value decides which records are removed, so no default may replace a stored value that cannot be read.</summary>
     public bool DecidesRemoval { get; init; }
 
+    /// <summary>The setting protects data or access, so a near miss of its name stops a start.</summary>
+    public bool IsProtective { get; init; }
+
     /// <summary>True if the value must never be shown.</summary>
     public bool IsSensitive => Type == ConfigType.Password;
 
@@ -120,7 +123,7 @@ public sealed record ConfigDefinition(string Name, ConfigType Type, object? Defa
         {
             if (related is not null)
             {
-                settings.Add(IsInternal ? related with { IsInternal = true } : related);
+                settings.Add(IsInternal || IsProtective ? related with { IsInternal = related.IsInternal || IsInternal, IsProtective = IsProtective } : related);
             }
         }
     }

@@ -51,7 +51,10 @@ public readonly struct SettingReader
     public SettingReader ThreadCount => new(_find, Template with { IsThreadCount = true });
 
     /// <inheritdoc cref="ConfigDefinition.DecidesRemoval"/>
-    public SettingReader Removal => new(_find, Template with { DecidesRemoval = true });
+    public SettingReader Removal => new(_find, Template with { DecidesRemoval = true, IsProtective = true });
+
+    /// <inheritdoc cref="ConfigDefinition.IsProtective"/>
+    public SettingReader Protective => new(_find, Template with { IsProtective = true });
 
     private ConfigDefinition Template => _template ?? Plain;
 

@@ -53,6 +53,7 @@ public class BrokerConfigTests
     [Theory]
     [InlineData("log.retension.ms=-1", "log.retention.ms")]
     [InlineData("retention.ms=-1", "log.retention.ms")]
+    [InlineData("delete.topic.enabled=false", "delete.topic.enable")]
     [InlineData("authoriser.class.name=x", "authorizer.class.name")]
     [InlineData("listeners=EXTERNAL://:9092\nlistener.name.extrenal.ssl.client.auth=required", "listener.name.external.ssl.client.auth")]
     public void A_near_miss_of_a_protective_setting_stops_the_start(string text, string meant)
@@ -60,6 +61,16 @@ public class BrokerConfigTests
         ConfigException refusal = Assert.Throws<ConfigException>(() => TestConfig.LoadFile(text));
         Assert.Contains($"did you mean {meant}?", refusal.Message, StringComparison.Ordinal);
     }
+
+    [Theory]
+    [InlineData("KAFKA_SSL_ENABLED")]
+    [InlineData("KAFKA_SASL_USERNAME")]
+    [InlineData("KAFKA_SASL_MECHANISM")]
+    [InlineData("KAFKA_SECURITY_PROTOCOL")]
+    [InlineData("KAFKA_SSL_CA_LOCATION")]
+    [InlineData("KAFKA_RETENTION")]
+    public void A_variable_of_an_application_does_not_stop_the_start(string variable) =>
+        Assert.Null(Xunit.Record.Exception(() => TestConfig.LoadEnvironment((variable, "x"))));
 
     [Theory]
     [InlineData("num.partitions=0", "Invalid value 0 for configuration num.partitions (line 1 of server.properties): Value must be at least 1")]

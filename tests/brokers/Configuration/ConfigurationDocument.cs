@@ -24,8 +24,8 @@ internal static class ConfigurationDocument
         | environment | `KAFKA_LOG_RETENTION_MS=1000` | as in Apache Kafka's image: `_` is a dot, `__` an underscore and `___` a hyphen. `CLUSTER_ID` sets `cluster.id` |
         | command line | `--override log.retention.ms=1000` | |
 
-        Names are case-insensitive, and an unknown name causes a warning. A near miss of a setting for retention, cleanup, flushes,
-        in-sync replicas, authorization, SASL or TLS stops the start, and so does one of its listener's name. An invalid or conflicting value stops the start with a
+        Names are case-insensitive, and an unknown name causes a warning. A [near miss](FINDINGS.md) of a setting that protects data or access, such as
+        retention, deletion, flushes, authorization or TLS, stops the start, and so does one of its listener's name. An invalid or conflicting value stops the start with a
         non-zero exit code. The error names the setting, the value and its source.
 
         A listener can override `max.connections` and the [TLS and SASL](../guides/SECURITY.md) settings with

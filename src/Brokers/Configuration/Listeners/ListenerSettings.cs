@@ -16,13 +16,13 @@ internal sealed class ListenerSettings(SettingReader read)
     public string[] Advertised { get; } = read.List("advertised.listeners", null, ListOf(false, true),
         "Addresses that clients and other nodes connect to, by listener name. If not set, a standalone broker advertises the address that each client connected to. A broker in a cluster advertises the host from listeners, or the machine's name if that host is empty.");
 
-    public string Protocols { get; } = read.Text("listener.security.protocol.map", DefaultProtocols, null,
+    public string Protocols { get; } = read.Protective.Text("listener.security.protocol.map", DefaultProtocols, null,
         "The security protocol of each listener name, as NAME:PROTOCOL pairs.");
 
     public string? InterBrokerName { get; } = read.Text("inter.broker.listener.name", null, null,
         "Listener for connections between brokers. It must be an advertised listener.")?.ToUpperInvariant();
 
-    public string InterBrokerProtocol { get; } = read.Text("security.inter.broker.protocol", "PLAINTEXT", OneOf("PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL"),
+    public string InterBrokerProtocol { get; } = read.Protective.Text("security.inter.broker.protocol", "PLAINTEXT", OneOf("PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL"),
         "Security protocol between brokers if inter.broker.listener.name is not set. The value is then also the listener name.");
 
     public string[] ControllerNames { get; } = Array.ConvertAll(read.Required.List("controller.listener.names", null, ListOf(false, false),

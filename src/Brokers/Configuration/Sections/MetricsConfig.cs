@@ -14,7 +14,7 @@ public sealed class MetricsConfig(SettingReader read)
     public bool AllowsFaults { get; } = read.Bool("faults.enable", false,
         "Whether the web console and /faults on metrics.port can inject failures into client requests. For tests only.");
 
-    public string? Host { get; } = read.Text("metrics.host", null, NotEmpty(),
+    public string? Host { get; } = read.Protective.Text("metrics.host", null, NotEmpty(),
         "Address of the HTTP listener on metrics.port. If not set, it binds all addresses.");
 
     public int MaxTelemetryBytes { get; } = read.Int("telemetry.max.bytes", 1_048_576, AtLeast(1),

@@ -3,18 +3,18 @@ using Compat.Text.Settings;
 
 namespace Compat.Brokers.Configuration.Sources;
 
-/// <summary>The settings that protect data or access. Other misspelt names only cause a warning, because real compose files have harmless ones.</summary>
+/// <summary>
+/// Refuses a near miss of a setting that protects data or access. Other unknown names only cause a warning, because real compose files
+/// have harmless ones, and applications have their own KAFKA_ variables.
+/// </summary>
 internal static class ProtectiveSettings
 {
-    private static readonly string[] Words =
-        ["retention", "cleanup", "flush", "insync", "authorizer", "super.users", "allow.everyone", "security.", "sasl.", "ssl."];
-
     /// <exception cref="ConfigException">The name, or its listener's name, is a near miss for such a setting.</exception>
     public static void RefuseNearMiss(ConfigAssignment assignment, Dictionary<string, ConfigAssignment> given)
     {
         string name = assignment.Name;
-        string? meant = SettingNames.Find(name) is null ? SettingNames.Suggest(name) : WithKnownListener(name, given);
-        if (meant is not null && !given.ContainsKey(meant) && Array.Exists(Words, StaticSettings.BaseNameOf(meant).Contains))
+        string? meant = SettingNames.Find(name) is null ? SettingNames.FindNearMiss(name) : WithKnownListener(name, given);
+        if (meant is not null && !given.ContainsKey(meant) && SettingNames.Find(meant) is { IsProtective: true })
         {
             throw new ConfigException($"Unknown configuration {name} ({assignment.Origin}); did you mean {meant}? "
                 + "That setting protects data or access, so correct or remove the name")

@@ -18,20 +18,26 @@ internal static class SettingNames
         BrokerConfigs.Catalog.TryGet(StaticSettings.BaseNameOf(name), out ConfigDefinition? definition) ? definition : null;
 
     /// <summary>The setting that an unknown name probably means; null if none is close.</summary>
-    public static string? Suggest(string unknown)
+    public static string? Suggest(string unknown) => Resolve(unknown, Nearest);
+
+    /// <summary>The setting that an unknown name almost certainly means; null if there is none.</summary>
+    public static string? FindNearMiss(string unknown) =>
+        Resolve(unknown, typed => BrokerConfigs.Catalog.Contains(typed) ? typed : Spelling.NearMiss(typed, BrokerConfigs.Catalog.Public.Select(each => each.Name)));
+
+    private static string? Resolve(string unknown, Func<string, string?> nearest)
     {
         string typed = unknown.ToLowerInvariant();
         if (typed.StartsWith(ListenerPrefix, StringComparison.Ordinal))
         {
             string setting = AfterPoint(typed[ListenerPrefix.Length..]);
-            string? meant = Nearest(setting) ?? Nearest(setting = AfterPoint(setting));
+            string? meant = nearest(setting) ?? nearest(setting = AfterPoint(setting));
             return meant is null ? null : typed[..^setting.Length] + meant;
         }
 
         // Users also write the name of an environment variable, or that of the topic setting.
         typed = typed.Replace('_', '.').Replace('-', '.');
-        typed = typed.StartsWith("kafka.", StringComparison.Ordinal) && Nearest(typed) is null ? AfterPoint(typed) : typed;
-        return TopicConfigs.Catalog.TryGet(typed, out ConfigDefinition? topic) && topic.Synonyms is [var synonym, ..] ? synonym.Name : Nearest(typed);
+        typed = typed.StartsWith("kafka.", StringComparison.Ordinal) && nearest(typed) is null ? AfterPoint(typed) : typed;
+        return TopicConfigs.Catalog.TryGet(typed, out ConfigDefinition? topic) && topic.Synonyms is [var synonym, ..] ? synonym.Name : nearest(typed);
     }
 
     private static string? Nearest(string typed)
