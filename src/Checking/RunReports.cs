@@ -39,7 +39,8 @@ internal static class RunReports
         try
         {
             IStorage storage = HostMachine.CreateStorage();
-            storage.CreateDirectoryDurably(stage.Options.Artifacts);
+            Action<string> create = stage.Options.OwnsArtifacts ? HostMachine.CreatePrivateDirectory : storage.CreateDirectoryDurably;
+            create(stage.Options.Artifacts);
             using var file = new PendingFile($"{stem}.log");
             await file.Stream.WriteAsync(Encoding.UTF8.GetBytes(Redaction.Of(stage.Options).Mask(log)), stage.Cancellation);
             file.Complete();

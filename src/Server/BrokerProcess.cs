@@ -104,7 +104,8 @@ internal static class BrokerProcess
         var seed = SeedStart.Find(configs, line.From, image, container);
         if (temporary is null)
         {
-            ProtectDirectories(configs, isOwn: isDefaultDirectory && !inputs.Host.IsContainer);
+            // The image's volume belongs to its user, who may share it with other containers.
+            ProtectDirectories(configs, isOwn: isDefaultDirectory && container is null);
         }
 
         container?.LeaveRoot(configs, [.. seed?.Paths ?? [], .. image.Keytabs]);
@@ -166,8 +167,7 @@ internal static class BrokerProcess
                 EphemeralDirectory.Rescue(storage, directory);
                 if (isOwn)
                 {
-                    storage.CreateDirectoryDurably(directory);
-                    HostMachine.MakePrivate(directory);
+                    HostMachine.CreatePrivateDirectory(directory);
                 }
             }
             catch (Exception e) when (e is IOException or UnauthorizedAccessException)

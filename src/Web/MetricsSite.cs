@@ -1,4 +1,3 @@
-using System.Net;
 using Compat.Brokers.Configuration;
 using Compat.Brokers.Health;
 using Compat.Brokers.Hosting;
@@ -45,10 +44,21 @@ public static class MetricsSite
     /// <summary>In a container the port is open to other machines without the user's choice, and its pages name topics and groups.</summary>
     private static RequestDelegate RequireLogin(Broker broker, RequestDelegate handler) => !broker.NeedsMetricsLogin ? handler : async context =>
     {
+        HttpConnection connection = context.Features.GetRequiredFeature<HttpConnection>();
+        if (!connection.IsTls || broker.MetricsListener is not { } listener)
+        {
+            // Without a challenge, a browser sends no password.
+            string remedy = broker.MetricsListener is null ? "add a SASL_SSL listener" : "use https on this port";
+            await context.Response.SendErrorAsync(
+                StatusCodes.Status403Forbidden, $"this page needs a login, and takes a password only over TLS; {remedy}, or set metrics.host to open it to everyone");
+            return;
+        }
+
         ConsoleHost? host = broker.Monitoring!.View is null ? null : broker.ConsoleHost;
-        Principal? user = host is null ? null : await host.CheckLoginAsync($"{context.Request.Headers.Authorization}", context.RequestAborted);
-        IPAddress client = context.Features.GetRequiredFeature<HttpConnection>().RemoteEndPoint.Address;
-        if (user is not null && new Caller(host!, user, client).MayCluster(AclOperation.Describe))
+        Principal? user = host is not null && (string?)context.Request.Headers.Authorization is { } authorization
+            ? await host.CheckLoginAsync(listener.Name, authorization, connection.RemoteEndPoint, context.RequestAborted)
+            : null;
+        if (user is not null && new Caller(host!, user, connection.RemoteEndPoint.Address).MayCluster(AclOperation.Describe))
         {
             await handler(context);
             return;

@@ -24,7 +24,7 @@ public static class HealthCommand
 
     /// <summary>Returns whether the brokers at all these listeners are ready, and writes the result to <paramref name="output"/>.</summary>
     public static Task<bool> RunAsync(IReadOnlyList<ListenerEndpoint> listeners, TextWriter output, TimeProvider time) =>
-        RunAsync(new HealthCheck(Ready, cancellation => ListenersCheck.RunAsync(listeners, isBroker: true, cancellation)), listeners, output, time);
+        RunAsync(new HealthCheck(Ready, cancellation => AskAsync(listeners, isBroker: true, cancellation)), listeners, output, time);
 
     private static async Task<bool> RunAsync(HealthCheck check, IReadOnlyList<ListenerEndpoint> listeners, TextWriter output, TimeProvider time)
     {
@@ -57,7 +57,19 @@ public static class HealthCommand
         ListenerEndpoint[] known = [.. listeners.Where(listener => listener.Port != 0)];
         return known.Length == 0
             ? $"{listeners[0]} uses a random port; set metrics.port to check this broker"
-            : await ListenersCheck.RunAsync(known, config.Node.IsBroker, cancellation);
+            : await AskAsync(known, config.Node.IsBroker, cancellation);
+    }
+
+    /// <summary>Like the health page, it fails for the broker's own disks.</summary>
+    private static async ValueTask<string?> AskAsync(IReadOnlyList<ListenerEndpoint> listeners, bool isBroker, CancellationToken cancellation)
+    {
+        string? problem = await ListenersCheck.RunAsync(listeners, isBroker, cancellation);
+        foreach (ListenerEndpoint open in listeners.Where(listener => isBroker && listener.Protocol == SecurityProtocol.Plaintext))
+        {
+            problem ??= await KafkaProbe.FindOfflineDirectoryAsync(open, cancellation);
+        }
+
+        return problem;
     }
 
     private static async ValueTask<string?> AskPageAsync(string host, int port, CancellationToken cancellation)

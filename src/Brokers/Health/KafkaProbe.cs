@@ -37,6 +37,18 @@ internal static class KafkaProbe
         return problem is null ? null : $"{listener} {problem}";
     }
 
+    /// <summary>The problem if a log directory of the broker is offline; null also if it tells a client without credentials nothing.</summary>
+    public static async Task<string?> FindOfflineDirectoryAsync(ListenerEndpoint listener, CancellationToken cancellation)
+    {
+        using var dialer = new SocketChannelDialer(new SocketOptions(-1, -1, 0));
+        await using IPeerConnection connection = PeersOf(dialer).Open(EndpointOf(listener), observer: null);
+        using PeerResult<DescribeLogDirsResponse> answer =
+            await connection.SendAsync(PeerRequest.Of(new DescribeLogDirsRequest { Topics = [] }, Timeout.InfiniteTimeSpan), cancellation);
+        return answer.IsAnswered && answer.Response.Results.Find(result => result.ErrorCode == ErrorCode.KafkaStorageError) is { } offline
+            ? $"the log directory {offline.LogDir} is offline; the broker's log says why"
+            : null;
+    }
+
     /// <summary>The number of partitions without a leader, among those that a client without credentials may see; 0 without an answer.</summary>
     public static async Task<int> CountLeaderlessAsync(ListenerEndpoint listener, CancellationToken cancellation)
     {

@@ -81,6 +81,7 @@ public sealed partial class Broker
         foreach (BoundListener listener in listeners)
         {
             IListenerSecurity? security = Parts.Security?.Of(listener.Endpoint.Name, ((ApiVersionsHandler)handlers.Find((short)ApiKey.ApiVersions)!).Answer);
+            _metricsSecurity = listener.Endpoint.Name == MetricsListener?.Name ? security : _metricsSecurity;
             foreach (IChannelListener socket in listener.Sockets)
             {
                 server.Start(listener.Endpoint.Name, socket, listener.Endpoint.Protocol, security);

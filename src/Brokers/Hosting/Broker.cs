@@ -37,6 +37,7 @@ public sealed partial class Broker : IAsyncDisposable
     private ConnectionServer? _controllerServer;
     private Monitoring? _monitoring;
     private HttpPort? _http;
+    private volatile IListenerSecurity? _metricsSecurity;
     private RegistryPorts? _registry;
     private StartProgress? _progress;
     private CancellationTokenSource? _starting;
@@ -94,6 +95,9 @@ public sealed partial class Broker : IAsyncDisposable
 
     /// <inheritdoc cref="OpenPorts.NeedsMetricsLogin"/>
     public bool NeedsMetricsLogin => OpenPorts.NeedsMetricsLogin(Config);
+
+    /// <summary>The listener whose certificate and users serve that login; null if none has both.</summary>
+    public ListenerEndpoint? MetricsListener => Config.Listeners.Listeners.FirstOrDefault(listener => listener.Protocol == SecurityProtocol.SaslSsl);
 
     /// <summary>Its clients, with their waits and requests. The broker must be started.</summary>
     public ConnectedClients Clients => Parts.Views.Clients;
@@ -340,7 +344,10 @@ public sealed partial class Broker : IAsyncDisposable
     {
         Func<Broker, IHttpServer> create = _options.CreateHttpServer ?? throw new BrokerStartException("metrics.port: this program has no HTTP server; remove the setting");
         _monitoring = new Monitoring(_options.CreateRequestMeter?.Invoke(), DescribeStartAsync, _options.Time);
-        _http = new HttpPort(() => create(this), _options.Time, _options.Loggers.CreateLogger<HttpPort>());
+        _http = new HttpPort(() => create(this), _options.Time, _options.Loggers.CreateLogger<HttpPort>())
+        {
+            OptionalSecurity = NeedsMetricsLogin ? () => _metricsSecurity : null,
+        };
         try
         {
             var endpoint = new ListenerEndpoint("METRICS", SecurityProtocol.Plaintext, host, port);

@@ -15,6 +15,8 @@ internal sealed partial class HttpPort(Func<IHttpServer?> createServer, TimeProv
     /// <summary>The default of <see cref="ConnectionLimit"/>.</summary>
     internal const int MaxConnections = 80;
 
+    private const byte TlsHandshake = 0x16;
+
     private static readonly TimeSpan ClientTimeout = TimeSpan.FromSeconds(30);
 
     private readonly Lock _lock = new();
@@ -27,6 +29,9 @@ internal sealed partial class HttpPort(Func<IHttpServer?> createServer, TimeProv
 
     /// <summary>Encrypts the connections; null for plain HTTP.</summary>
     public IListenerSecurity? Security { get; set; }
+
+    /// <summary>Encrypts only the connections that begin with a TLS handshake. It gives null while the certificates are not loaded.</summary>
+    public Func<IListenerSecurity?>? OptionalSecurity { get; init; }
 
     /// <summary>The maximum number of open connections. The oldest one that is not busy is closed for a new one, so silent clients cannot block the port.</summary>
     public int ConnectionLimit { get; init; } = MaxConnections;
@@ -105,7 +110,20 @@ internal sealed partial class HttpPort(Func<IHttpServer?> createServer, TimeProv
             return;
         }
 
-        IByteChannel channel = Security?.Protect(accepted) ?? accepted;
+        IListenerSecurity? requested = null;
+        if (OptionalSecurity is not null)
+        {
+            if (await PeekAsync(accepted) is not { } first)
+            {
+                accepted.Dispose();
+                return;
+            }
+
+            requested = first == TlsHandshake ? OptionalSecurity() : null;
+            accepted = new PeekedChannel(accepted, first);
+        }
+
+        IByteChannel channel = (requested ?? Security)?.Protect(accepted) ?? accepted;
         await RunAsync(channel, new HttpConnection(channel) { IsTls = channel != accepted });
     }
 
@@ -129,6 +147,22 @@ internal sealed partial class HttpPort(Func<IHttpServer?> createServer, TimeProv
         {
             _connections.Remove(connection);
         }
+    }
+
+    /// <summary>The first byte; null if none comes. Meanwhile the connection counts against the limit, like any silent one.</summary>
+    private async Task<byte?> PeekAsync(IByteChannel channel)
+    {
+        var waiting = new HttpConnection(channel);
+        Admit(waiting);
+        byte[] first = new byte[1];
+        using ITimer timeout = time.CreateTimer(_ => channel.Abort(), null, ClientTimeout, Timeout.InfiniteTimeSpan);
+        int count = await channel.ReceiveAsync(first);
+        lock (_lock)
+        {
+            _connections.Remove(waiting);
+        }
+
+        return count == 1 ? first[0] : null;
     }
 
     private void Admit(HttpConnection connection)

@@ -28,6 +28,9 @@ public sealed record CheckOptions
     /// <summary>The folder for the log and the saved state of each failure. It is created when it is needed.</summary>
     public required string Artifacts { get; init; }
 
+    /// <summary>Whether the command has chosen <see cref="Artifacts"/> itself, so that only its user may enter it.</summary>
+    public bool OwnsArtifacts { get; init; }
+
     /// <summary>The command line that repeats a scenario.</summary>
     public required Func<string, string> Repeat { get; init; }
 

@@ -75,9 +75,11 @@ public static class HostMachine
     /// <exception cref="IOException">It cannot be created.</exception>
     public static string CreateTemporaryDirectory() => Directory.CreateTempSubdirectory($"{TemporaryPrefix}{Environment.ProcessId}-").FullName;
 
-    /// <summary>Lets only its owner enter a directory. On Windows, it inherits the rights of the user's profile.</summary>
-    public static void MakePrivate(string directory)
+    /// <summary>Creates a directory if it is missing, and lets only its owner enter it. On Windows, it inherits the rights of the user's profile.</summary>
+    /// <exception cref="IOException">It cannot be created.</exception>
+    public static void CreatePrivateDirectory(string directory)
     {
+        CreateStorage().CreateDirectoryDurably(directory);
         try
         {
             if (!OperatingSystem.IsWindows())

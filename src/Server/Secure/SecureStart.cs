@@ -31,6 +31,7 @@ internal sealed class SecureStart
     private readonly TimeProvider _time;
     private readonly string _nodePassword = Convert.ToHexString(RandomNumberGenerator.GetBytes(32));
     private OwnAuthority? _authority;
+    private string? _ownDirectory;
     private string? _listenerWarning;
 
     public SecureStart(IReadOnlyList<(string Name, string Password)> users, SettingFiles files, TimeProvider time)
@@ -69,7 +70,8 @@ internal sealed class SecureStart
     /// <exception cref="ConfigException">A listener would be unprotected.</exception>
     public ConfigInputs Protect(ConfigInputs inputs)
     {
-        _authority = new OwnAuthority(_files, DirectoryOf(inputs), _time);
+        _ownDirectory = VolumeOf(inputs) is null ? Path.Combine(Path.GetDirectoryName(inputs.Host.DataDirectory)!, "certificates") : null;
+        _authority = new OwnAuthority(_files, _ownDirectory ?? VolumeOf(inputs)!, _time);
         OwnsLoginModules = !inputs.Overrides.Any(assignment => assignment.Name == LoginSetting);
         (string Name, string Value)[] settings =
         [
@@ -112,6 +114,11 @@ internal sealed class SecureStart
         IEnumerable<string> told = endpoints.Where(endpoint => !endpoint.IsEveryAddress).Select(endpoint => endpoint.Host!);
         try
         {
+            if (_ownDirectory is not null)
+            {
+                HostMachine.CreatePrivateDirectory(_ownDirectory);
+            }
+
             await Authority.PrepareAsync([.. HostMachine.FindAllNames().Union(told, StringComparer.OrdinalIgnoreCase)]);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
@@ -128,10 +135,8 @@ internal sealed class SecureStart
     /// The certificates are next to this user's data directories. A container keeps only its volumes, so there they are in the
     /// log directory, where Apache Kafka ignores unknown files but not unknown directories.
     /// </summary>
-    private static string DirectoryOf(ConfigInputs inputs) =>
-        inputs.Host.IsContainer && ConfigText.SplitList((inputs.Find("log.dirs") ?? inputs.Find("log.dir"))?.Value ?? "") is [var volume, ..]
-            ? volume
-            : Path.Combine(Path.GetDirectoryName(inputs.Host.DataDirectory)!, "certificates");
+    private static string? VolumeOf(ConfigInputs inputs) =>
+        inputs.Host.IsContainer && ConfigText.SplitList((inputs.Find("log.dirs") ?? inputs.Find("log.dir"))?.Value ?? "") is [var volume, ..] ? volume : null;
 
     /// <summary>Checks the names of the listeners, and returns whether the given listeners stay.</summary>
     private bool CheckListeners(ConfigInputs inputs)

@@ -99,7 +99,8 @@ internal sealed class BrokerFinder
 
             if (creates)
             {
-                _storage.CreateDirectoryDurably(_configs[0].Storage.LogDirs[0]);
+                Action<string> create = _isDirectoryNamed ? _storage.CreateDirectoryDurably : HostMachine.CreatePrivateDirectory;
+                create(_configs[0].Storage.LogDirs[0]);
             }
 
             if (StoppedCluster.TryFind(_storage, _configs) is { } stopped)

@@ -106,6 +106,7 @@ internal sealed class CheckCommand(ToolRun run)
             Input = Arguments.Text("input")!,
             Variables = variables.For,
             Artifacts = run.Files.FullPath(artifacts),
+            OwnsArtifacts = !Arguments.Has("artifacts"),
             Repeat = RepeatCommand,
             PrivateValues = ListPrivateValues(),
             Cluster = ProgramCluster.OptionsOf(new ClusterArguments(Arguments)),

@@ -1,3 +1,4 @@
+using Compat.Brokers.Health;
 using Compat.Brokers.Hosting;
 using Compat.Brokers.Tests.Transport;
 using Compat.Platform.Files;
@@ -46,6 +47,9 @@ public class LostDirectoryTests
             Assert.Equal([-1, -1, 1, 1], left.Order());
             Assert.DoesNotContain(_storage.List("/more"), entry => entry.IsDirectory);
             Assert.Contains(without.Loggers.Lines, line => Paths.AsUnix(line.Text).Contains("/more is empty", StringComparison.Ordinal));
+            using var status = new StringWriter();
+            Assert.False(await HealthCommand.RunAsync(without.Broker.Listeners, status, SteadyClock.Shared));
+            Assert.Contains("is offline", status.ToString(), StringComparison.Ordinal);
         }
 
         _storage.DeleteDirectory("/more");

@@ -35,9 +35,11 @@ public sealed class SecureStartTests : IDisposable
         Assert.Equal(SystemFeatures.NewestTls, client.SslProtocol);
         await AssertRedriveAsync("there is no topic nowhere", process.Port, authority, "s:ecret");
         await AssertRedriveAsync("login", process.Port, authority, "other");
+        const UnixFileMode OnlyOwner = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
+        Assert.True(OperatingSystem.IsWindows() || File.GetUnixFileMode(Path.GetDirectoryName(authority)!) == OnlyOwner);
         foreach (string file in Directory.GetFiles(Path.GetDirectoryName(authority)!))
         {
-            // Clients run as other users, and in containers.
+            // A container may mount this file, and run as another user.
             UnixFileMode others = file == authority ? UnixFileMode.GroupRead | UnixFileMode.OtherRead : UnixFileMode.None;
             Assert.True(OperatingSystem.IsWindows() || File.GetUnixFileMode(file) == (UnixFileMode.UserRead | UnixFileMode.UserWrite | others), file);
         }
@@ -110,7 +112,7 @@ public sealed class SecureStartTests : IDisposable
     }
 
     [Fact]
-    public async Task The_metrics_of_a_secured_container_need_a_login_and_its_health_does_not()
+    public async Task The_metrics_of_a_secured_container_need_a_login_over_TLS_and_its_health_does_not()
     {
         Dictionary<string, string> environment = new()
         {
@@ -122,19 +124,23 @@ public sealed class SecureStartTests : IDisposable
         using ServerProcess process = ServerProcess.Start(arguments, environment);
         await process.ReadyAsync();
         string port = Regex.Match(process.ReadyLine, @"health on port (\d+)").Groups[1].Value;
-        using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false });
+        SslClientAuthenticationOptions tls = new() { CertificateChainPolicy = TrustOf(Path.Combine(environment["KAFKA_LOG_DIRS"], "ca.pem")) };
+        using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false, SslOptions = tls });
 
-        Assert.Equal(HttpStatusCode.OK, await GetAsync("/health/live", login: null));
+        Assert.Equal(HttpStatusCode.OK, await GetAsync("/health/live", login: null, "http"));
         foreach (string page in (string[])["/metrics", "/public_metrics", "/groups"])
         {
             Assert.Equal(HttpStatusCode.Unauthorized, await GetAsync(page, login: null));
             Assert.Equal(HttpStatusCode.Unauthorized, await GetAsync(page, "alice:wrong"));
             Assert.Equal(HttpStatusCode.OK, await GetAsync(page, "alice:secret"));
+            Assert.Equal(HttpStatusCode.Forbidden, await GetAsync(page, "alice:secret", "http"));
         }
 
-        async Task<HttpStatusCode> GetAsync(string page, string? login)
+        await process.UntilAsync(() => process.Output.Concat(process.Errors).Any(line => line.Contains("on metrics.port", StringComparison.Ordinal)), "the failed login");
+
+        async Task<HttpStatusCode> GetAsync(string page, string? login, string scheme = "https")
         {
-            using var request = new HttpRequestMessage(HttpMethod.Get, $"http://127.0.0.1:{port}{page}");
+            using var request = new HttpRequestMessage(HttpMethod.Get, $"{scheme}://localhost:{port}{page}");
             request.Headers.Authorization = login is null ? null : new("Basic", Convert.ToBase64String(Encoding.UTF8.GetBytes(login)));
             using HttpResponseMessage response = await http.SendAsync(request, TestContext.Current.CancellationToken);
             return response.StatusCode;
@@ -270,9 +276,14 @@ public sealed class SecureStartTests : IDisposable
         var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
         await socket.ConnectAsync("localhost", port);
         var stream = new SslStream(new NetworkStream(socket, ownsSocket: true));
+        await stream.AuthenticateAsClientAsync(new SslClientAuthenticationOptions { TargetHost = name, CertificateChainPolicy = TrustOf(authority) });
+        return stream;
+    }
+
+    private static X509ChainPolicy TrustOf(string authority)
+    {
         var trust = new X509ChainPolicy { TrustMode = X509ChainTrustMode.CustomRootTrust, RevocationMode = X509RevocationMode.NoCheck };
         trust.CustomTrustStore.Add(X509CertificateLoader.LoadCertificateFromFile(authority));
-        await stream.AuthenticateAsClientAsync(new SslClientAuthenticationOptions { TargetHost = name, CertificateChainPolicy = trust });
-        return stream;
+        return trust;
     }
 }

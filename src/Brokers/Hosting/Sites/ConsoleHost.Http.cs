@@ -36,11 +36,17 @@ public sealed partial class ConsoleHost
     /// <summary>Whether the console's objects exist.</summary>
     internal bool IsActive => _session is not null;
 
-    /// <summary>The user of an Authorization header on metrics.port, which has no TLS; null if the first listener with SASL refuses it.</summary>
-    public async Task<Principal?> CheckLoginAsync(string authorization, CancellationToken cancellation)
+    /// <summary>The user of an Authorization header on metrics.port; null if the listener refuses it, which is logged.</summary>
+    public async Task<Principal?> CheckLoginAsync(string listener, string authorization, IPEndPoint client, CancellationToken cancellation)
     {
-        Func<SaslServer>? sasl = Config.Listeners.Listeners.Select(listener => _parts.Security?.Find(listener.Name)?.Sasl).FirstOrDefault(each => each is not null);
-        return sasl is null ? null : await (_metricsLogins ??= new HttpLogins(sasl, () => Image)).CheckAsync(authorization, cancellation);
+        Func<SaslServer> sasl = _parts.Security!.Find(listener)!.Sasl!;
+        Principal? user = await (_metricsLogins ??= new HttpLogins(sasl, () => Image)).CheckAsync(authorization, cancellation);
+        if (user is null)
+        {
+            NoteFailedLogin(client, "metrics.port");
+        }
+
+        return user;
     }
 
     /// <summary>The passwords that a connection's listener takes; null if the connection's own principal applies.</summary>
@@ -63,11 +69,11 @@ public sealed partial class ConsoleHost
     }
 
     /// <summary>Logs wrong credentials, within the limits of <see cref="WarningLimiter"/>.</summary>
-    public void NoteFailedLogin(ConnectionInfo connection)
+    public void NoteFailedLogin(IPEndPoint client, string place)
     {
-        LogLevel level = (_warnings ??= new WarningLimiter(Time)).LevelOf(connection.RemoteEndPoint.Address, "console login");
+        LogLevel level = (_warnings ??= new WarningLimiter(Time)).LevelOf(client.Address, "console login");
         ILogger logger = Options.Loggers.CreateLogger<ConsoleHost>();
-        LogFailedLogin(logger, level, connection.RemoteEndPoint, connection.ListenerName);
+        LogFailedLogin(logger, level, client, place);
     }
 
     /// <summary>Logs a request that is meant for metrics.port or the registry, such as a health check, within the limits of <see cref="WarningLimiter"/>.</summary>
@@ -189,7 +195,7 @@ public sealed partial class ConsoleHost
     [LoggerMessage(Message = "An HTTP request from {Client} on {Listener} is not for the console; metrics and health are on metrics.port, and schemas on schema.registry.listeners")]
     private static partial void LogMisdirected(ILogger logger, LogLevel level, IPEndPoint client, string listener);
 
-    [LoggerMessage(Message = "A login to the console from {Client} on {Listener} failed")]
+    [LoggerMessage(Message = "An HTTP login from {Client} on {Listener} failed")]
     private static partial void LogFailedLogin(ILogger logger, LogLevel level, IPEndPoint client, string listener);
 
     /// <summary>Everything that is released when the console is idle.</summary>

@@ -1,10 +1,12 @@
 using System.Globalization;
 using Compat.Log;
 using Compat.Log.Configuration;
+using Compat.Replication.Metadata;
+using Compat.Wire;
 
 namespace Compat.Brokers.Hosting;
 
-/// <summary>The durability of acknowledged records in topics that set neither <c>flush.messages</c> nor <c>flush.ms</c> themselves.</summary>
+/// <summary>The durability of acknowledged records.</summary>
 /// <param name="Sentence">The promise for the ready line and the health page.</param>
 /// <param name="Summary">The same in a few words, for a terminal.</param>
 internal sealed record DurabilityPromise(string Sentence, string Summary)
@@ -24,10 +26,28 @@ internal sealed record DurabilityPromise(string Sentence, string Summary)
         LogConfig topics = parts.Config.Current.Topics.Log;
         return (topics.FlushMessages, topics.FlushMs) switch
         {
+            (1, _) when DescribeUnflushed(parts) is { } exception => new(
+                $"an acknowledged record survives crashes, and power failures (log.flush.interval.messages=1), except in {exception}",
+                $"survives crashes, and power failures except in {exception}"),
             (1, _) => new("an acknowledged record survives crashes, and power failures (log.flush.interval.messages=1)", "survives crashes and power failures"),
             (long.MaxValue, long.MaxValue) => OnlyCrashes("but a power failure can lose it, because flushes are off"),
             var (messages, ms) => OnlyCrashes($"but power failures only once it is flushed ({Settings(messages, ms)})"),
         };
+    }
+
+    /// <summary>The topics whose own setting turns off the flush of each write; null if there are none.</summary>
+    private static string? DescribeUnflushed(BrokerParts parts)
+    {
+        const int MaxNamed = 3;
+        string[] topics =
+        [
+            .. parts.Image.Configs.ByResource
+                .Where(each => each.Key.Type == ConfigResourceType.Topic && each.Value.GetValueOrDefault("flush.messages", "1").Trim() != "1")
+                .Select(each => each.Key.Name)
+                .Order(StringComparer.Ordinal),
+        ];
+        string more = topics.Length > MaxNamed ? $" and {topics.Length - MaxNamed} more" : "";
+        return topics.Length == 0 ? null : $"topics with their own flush.messages ({string.Join(", ", topics.Take(MaxNamed))}{more})";
     }
 
     private static DurabilityPromise OnlyCrashes(string limit) => new($"an acknowledged record survives crashes, {limit}", $"survives crashes, {limit}");

@@ -152,7 +152,7 @@ internal sealed class ConsoleFront(ConsoleHost host, ConsoleRouter router) : IHt
                 return principal;
             }
 
-            host.NoteFailedLogin(listener);
+            host.NoteFailedLogin(listener.RemoteEndPoint, listener.ListenerName);
         }
 
         // A browser asks for a password if it gets the Basic challenge, so a listener that would refuse every password must not send it.
