@@ -4,6 +4,7 @@
 package compattest
 
 import (
+	"encoding/json"
 	"fmt"
 	"net/http"
 	"path/filepath"
@@ -141,11 +142,9 @@ func (k *Kafka) RegisterSchema(schema Schema) int {
 func (k *Kafka) ExpectRecord(topic string, match Match) Record {
 	k.t.Helper()
 	record, inspected := k.search("expect-record", topic, match)
-	warnings, err := inspected.verify(record)
-	k.check(err)
+	warnings, problems := inspected.verify(record)
 	// A struct with some empty fields is Go's usual partial pattern, so these are no findings.
 	k.check(k.warn(warnings))
-	var problems []string
 	if isTypedNil(match.Key) && record.KeyBytes != nil {
 		problems = append(problems, fmt.Sprintf("the nil Key matched %q; omit it, or use NoKey", record.Key))
 	}
@@ -421,14 +420,17 @@ func (k *Kafka) search(operation, topic string, match Match) (Record, *pattern) 
 		body["where"] = "Match.Where"
 	}
 	for {
+		var raw json.RawMessage
 		var reply struct {
-			Record
 			Scan       *int
 			Candidates []Record
 		}
-		k.check(k.post(operation, body, &reply))
+		k.check(k.post(operation, body, &raw))
+		k.check(json.Unmarshal(raw, &reply))
 		if reply.Scan == nil {
-			return reply.Record, inspected
+			var record Record
+			k.check(json.Unmarshal(raw, &record))
+			return record, inspected
 		}
 		operation, body = "continue-scan", object{"scan": reply.Scan}
 		for index, candidate := range reply.Candidates {

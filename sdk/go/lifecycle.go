@@ -94,7 +94,7 @@ func create(options Options, cluster *clusterInfo) (*server, error) {
 }
 
 func attach(options Options, cluster *clusterInfo) (*server, error) {
-	if !reflect.DeepEqual(options, Options{Attach: true, Allow: options.Allow, Strict: options.Strict, WarningsAsErrors: options.WarningsAsErrors}) {
+	if !reflect.DeepEqual(options, Options{Attach: true, Allow: options.Allow, WarningsAsErrors: options.WarningsAsErrors}) {
 		return nil, errors.New("an attached cluster takes only Allow and WarningsAsErrors; give other options to compat run")
 	}
 	url, token, id := os.Getenv("COMPAT_CONTROL_URL"), os.Getenv("COMPAT_CONTROL_TOKEN"), os.Getenv("COMPAT_CLUSTER")
@@ -153,7 +153,8 @@ func (k *Kafka) afterTest(t testing.TB, end func() error) {
 		if t.Failed() {
 			t.Log(k.Report())
 		}
-		if err := end(); err != nil {
+		// A skipped test has not used its faults.
+		if err := end(); err != nil && !t.Skipped() {
 			t.Error(err)
 		}
 	})

@@ -117,7 +117,7 @@ func (p *pattern) walkStruct(path []string, value reflect.Value) error {
 }
 
 // verify compares the omitted fields with the record that the server has found.
-func (p *pattern) verify(record Record) (warnings []string, err error) {
+func (p *pattern) verify(record Record) (warnings, problems []string) {
 	if len(p.omissions) == 0 {
 		return nil, nil
 	}
@@ -129,11 +129,12 @@ func (p *pattern) verify(record Record) (warnings []string, err error) {
 		}
 		text := fmt.Sprintf("%s was not compared because it %s, and the record has %v", strings.Join(omitted.path, "."), omitted.reason, actual)
 		if omitted.isIntended && actual != nil {
-			return nil, fmt.Errorf("%s; %s", text, patternRemedy)
+			problems = append(problems, text+"; "+patternRemedy)
+		} else {
+			warnings = append(warnings, text+"; "+patternRemedy)
 		}
-		warnings = append(warnings, text+"; "+patternRemedy)
 	}
-	return warnings, nil
+	return warnings, problems
 }
 
 type structField struct {

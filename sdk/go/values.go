@@ -1,9 +1,12 @@
 package compattest
 
 import (
+	"encoding/json"
 	"reflect"
 	"sort"
+	"strings"
 	"time"
+	"unicode/utf8"
 )
 
 // Options describe a cluster. The zero value is one broker on a free port.
@@ -18,8 +21,6 @@ type Options struct {
 	Release string `json:"release,omitempty"`
 	// Port is the first broker's port.
 	Port int `json:"port,omitempty"`
-	// Strict has no effect, because every finding fails a test.
-	Strict bool `json:"-"`
 	// Attach uses the cluster of `compat run` instead of a new one. Only Allow and WarningsAsErrors can accompany it.
 	Attach bool `json:"-"`
 	// WarningsAsErrors turns all warnings into failures, including those of later releases.
@@ -90,6 +91,27 @@ type Record struct {
 	KeyBytes   []byte `json:"keyBase64"`
 	ValueBytes []byte `json:"valueBase64"` // nil for a tombstone
 	Headers    []Header
+}
+
+// UnmarshalJSON gives Key, Value and the headers their stored bytes where JSON has replaced those that are not UTF-8.
+func (r *Record) UnmarshalJSON(data []byte) error {
+	type plain Record
+	if err := json.Unmarshal(data, (*plain)(r)); err != nil {
+		return err
+	}
+	r.Key, r.Value = withBytes(r.Key, r.KeyBytes), withBytes(r.Value, r.ValueBytes)
+	for i, header := range r.Headers {
+		r.Headers[i].Value = withBytes(header.Value, header.ValueBytes)
+	}
+	return nil
+}
+
+// withBytes keeps a text that a format or schema has decoded.
+func withBytes(text string, stored []byte) string {
+	if !utf8.Valid(stored) && strings.ReplaceAll(text, "\uFFFD", "") == strings.ReplaceAll(strings.ToValidUTF8(string(stored), ""), "\uFFFD", "") {
+		return string(stored)
+	}
+	return text
 }
 
 // Header is a header of a stored record.
@@ -203,8 +225,13 @@ func (o object) withNonZero(members object) object {
 }
 
 func encodeData(data any) any {
-	if value := reflect.Indirect(reflect.ValueOf(data)); isBytes(value) && !value.IsNil() {
+	value := reflect.Indirect(reflect.ValueOf(data))
+	if isBytes(value) && !value.IsNil() {
 		return object{"base64": value.Bytes()}
+	}
+	// A Go string can hold any bytes, and encoding/json would replace those that are not UTF-8.
+	if value.Kind() == reflect.String && !marshalsItself(value) && !utf8.ValidString(value.String()) {
+		return object{"base64": []byte(value.String())}
 	}
 	return data
 }

@@ -29,8 +29,6 @@ export interface KafkaOptions {
     port?: number;
     /** The findings that do not fail the test, such as `unread-input`. Each failure names its finding. */
     allow?: string | string[];
-    /** Has no effect, because every finding fails a test. */
-    strict?: boolean;
     /** Turns all warnings into failures, including those of later releases. */
     warningsAsErrors?: boolean;
     /** Uses the cluster of `compat run` instead of a new one. Only `allow` and `warningsAsErrors` can accompany it. */

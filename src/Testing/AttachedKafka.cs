@@ -53,9 +53,8 @@ public sealed class AttachedKafka : IAsyncDisposable
     public bool WarningsAsErrors { get; set; }
 
     /// <summary>Connects to the cluster.</summary>
-    /// <param name="strict">See <see cref="TestKafkaOptions.Strict"/>.</param>
     /// <exception cref="InvalidOperationException">The tests do not run under <c>compat run</c>.</exception>
-    public static Task<AttachedKafka> AttachAsync(bool strict = false) => AttachAsync(HostMachine.ReadEnvironment());
+    public static Task<AttachedKafka> AttachAsync() => AttachAsync(HostMachine.ReadEnvironment());
 
     /// <summary>Runs an operation, and returns its response: <c>CallAsync("expect-record", new() { ["topic"] = "orders" })</c>.</summary>
     /// <exception cref="KafkaAssertionException">An expectation was not met.</exception>

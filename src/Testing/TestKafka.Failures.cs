@@ -15,6 +15,9 @@ public sealed partial class TestKafka
 
     private Failure? _lastFailure;
 
+    // A skipped test has not used its faults.
+    private bool _isSkipped;
+
     /// <summary>Creates the exception of a failed assertion, and remembers it until the next report of the warnings.</summary>
     /// <param name="message">The message.</param>
     /// <param name="hasReport">Whether the message includes the cluster's report.</param>
@@ -28,7 +31,13 @@ public sealed partial class TestKafka
     private void NoteFault(Fault fault)
     {
         _missedFaults.Add(fault);
-        FrameworkFailures.Observe(failure => _lastFailure = new Failure(failure.Message.TrimEnd(), HasReport: false));
+        FrameworkFailures.Observe(NoteThrown);
+    }
+
+    private void NoteThrown(Exception thrown)
+    {
+        _isSkipped = FrameworkFailures.IsSkip(thrown);
+        _lastFailure = _isSkipped ? null : new Failure(thrown.Message.TrimEnd(), HasReport: false);
     }
 
     private static string Combine(string? earlier, string problem) =>

@@ -78,6 +78,11 @@ public sealed partial class TestKafka
     /// <summary><see cref="ResetAsync"/> without the report of the warnings.</summary>
     internal async Task CleanUpAsync(IReadOnlyCollection<string> keep)
     {
+        foreach (string name in keep.Except(UsedGroups))
+        {
+            CheckTopicName(name);
+        }
+
         Memory.MakeRoom();
         CollectWarnings();
 

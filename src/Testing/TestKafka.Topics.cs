@@ -128,6 +128,7 @@ public sealed partial class TestKafka
     /// <summary>Finds the broker that coordinates a consumer group.</summary>
     public async Task<KafkaBroker> FindCoordinatorAsync(string group)
     {
+        CheckName("group", group, UsedGroups);
         try
         {
             return Broker(await Client.Requests.LocateAsync(Destination.Group(group)));

@@ -31,6 +31,9 @@ public sealed partial class TestKafka
     /// <summary>Finds the warnings that single requests cause.</summary>
     internal RequestWarnings RequestWarnings { get; }
 
+    /// <summary>The groups that recent requests have named.</summary>
+    internal IEnumerable<string> UsedGroups => Traffic.Select(request => request.Group).OfType<string>();
+
     private IEnumerable<string> DiskWarnings => Brokers
         .Where(broker => !broker.Machine.Disk.IsBroken && broker.HasOfflineDisk)
         .Select(broker => $"Broker {broker.Id} does not use its repaired disk. Restart it after the repair.");
@@ -52,7 +55,9 @@ public sealed partial class TestKafka
         Consumers.Inputs.Clear();
         List<string> warnings = _warnings.Take();
         List<string> failures = LateRecords.TakeFailures();
-        if (_uselessFaults.Take() is [_, ..] faults && !Allows(FindingKind.MissedFault))
+        bool wasSkipped = _isSkipped;
+        _isSkipped = false;
+        if (_uselessFaults.Take() is [_, ..] faults && !wasSkipped && !Allows(FindingKind.MissedFault))
         {
             failures.AddRange([.. faults, $"Make such a fault optional. {OptOut(FindingKind.MissedFault)}"]);
         }
@@ -82,6 +87,24 @@ public sealed partial class TestKafka
         }
 
         Warn(message);
+    }
+
+    /// <summary>For a call that may name something that does not exist yet. It is silent without a near miss.</summary>
+    internal void CheckName(string kind, string name, IEnumerable<string> existing)
+    {
+        if (!existing.Contains(name) && Spelling.NearMiss(name, existing) is { } meant)
+        {
+            Found(FindingKind.UnknownName, $"There is no {kind} {name}. Did you mean {meant}?");
+        }
+    }
+
+    /// <inheritdoc cref="CheckName"/>
+    internal void CheckTopicName(string name)
+    {
+        if (Client.LatestImage?.Topics.ByName is { } topics && !topics.ContainsKey(name))
+        {
+            CheckName("topic", name, topics.Keys);
+        }
     }
 
     /// <summary>Notes a fault that has affected no client. It fails the test at its end.</summary>

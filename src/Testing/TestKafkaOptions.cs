@@ -55,9 +55,6 @@ public sealed record TestKafkaOptions
     /// <summary>The findings that do not fail the test, such as <c>unread-input</c>. Each failure names its finding.</summary>
     public IReadOnlyList<string> Allow { get; init; } = [];
 
-    /// <summary>It has no effect, because every finding fails a test.</summary>
-    public bool Strict { get; init; }
-
     /// <summary>Whether every warning fails the test at its end, including those that later releases add.</summary>
     public bool WarningsAsErrors { get; init; }
 

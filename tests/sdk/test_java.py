@@ -203,7 +203,7 @@ def test_parameter_allows_an_unused_fault(java: Suites) -> None:
 
 def test_advisory_warning_fails_only_with_the_attribute_for_all_warnings(java: Suites) -> None:
     results = java.launch("-p", "advisory")
-    assert results.passed == ["AdvisoryTest.strict"]
+    assert results.passed == ["AdvisoryTest.byDefault"]
     assert "compared as text" in results.failed["AdvisoryTest.warningsAsErrors"]
 
 

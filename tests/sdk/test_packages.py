@@ -92,10 +92,6 @@ def test_python_features_pass_and_show_a_warning(python: Python) -> None:
     assert re.search("test_missing_topic\n.*CompatWarning: .*no topic unused", output)
 
 
-def test_python_strict_setting_stays_valid(python: Python) -> None:
-    assert "1 passed" in python.run(*python.pytest, "-o", "kafka_strict=true", "features.py::test_missing_topic")
-
-
 def test_python_setting_turns_all_warnings_into_failures(python: Python) -> None:
     setting = "kafka_warnings_as_errors=true"
     assert "no topic unused" in python.fail(*python.pytest, "-o", setting, "features.py::test_missing_topic")

@@ -102,7 +102,7 @@ def break_sample(project: Project, defects: list[tuple[str, str, str]]) -> Path:
 
 
 def start_python(runs: Runs, python: Python) -> None:
-    command = [str(python.folder / "venv/bin/python"), "-m", "pytest", "-o", "kafka_strict=true"]
+    command = [str(python.folder / "venv/bin/python"), "-m", "pytest"]
     imports = "import pytest\nfrom application import publish_order\n"
     guide = extract(GUIDES["python"], "python", imports, python.folder / "guide/test_guide.py")
     runs.start("python guide", False, python, [*command, guide])

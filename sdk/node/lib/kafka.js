@@ -11,7 +11,7 @@ const { Server } = require('./server.js');
 
 /** @type {typeof Api.startKafka} */
 async function startKafka({ attach, allow = [], ...others } = {}) {
-    const options = { ...others, allow: [allow].flat(), strict: undefined };
+    const options = { ...others, allow: [allow].flat() };
     return attach ? attachCluster(options) : createCluster(options);
 }
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 import os
 import sys
 import weakref
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
 from datetime import datetime, timezone
@@ -55,14 +55,12 @@ class TestKafka:
         release: str | None = None,
         port: int | None = None,
         allow: str | Sequence[str] = (),
-        strict: bool = False,
         warnings_as_errors: bool = False,
         attach: bool = False,
     ) -> None:
         """Starts the cluster. `topics` maps names to partition counts. `seed` names files or folders to load.
 
         `allow` names the findings that do not fail the test, and `warnings_as_errors` lets warnings fail it too.
-        `strict` has no effect.
         `attach` uses the cluster of `compat run` instead of a new one.
         """
         if topics is not None and not isinstance(topics, Mapping):
@@ -93,6 +91,7 @@ class TestKafka:
         self._attached = attach
         self._path = f"/clusters/{cluster['id']}"
         self._closed = False
+        self._is_skipped = False
         self._large_counts: weakref.WeakValueDictionary[int, LazyRecords] = weakref.WeakValueDictionary()
         self.bootstrap_servers: str = cluster["bootstrapServers"]
         self.schema_registry_url: str = cluster["schemaRegistryUrl"]
@@ -124,18 +123,26 @@ class TestKafka:
         if self._attached:
             self.check_warnings()
         else:
-            self._warn(self._server.request("DELETE", self._path).get("warnings", []))
+            self._end_test(lambda: self._server.request("DELETE", self._path))
 
     def reset(self, *, keep: Sequence[str] = ()) -> None:
         """Issues the warnings, ends all faults and empties all topics except `keep`.
 
         The application keeps running, and offsets do not restart at 0.
         """
-        self._warn(self._call("reset", keep=keep)["warnings"])
+        self._end_test(lambda: self._call("reset", keep=keep))
 
     def check_warnings(self) -> None:
         """Issues each new warning as a CompatWarning now. A fault that never hit raises AssertionError."""
-        self._warn(self._call("warnings")["warnings"])
+        self._end_test(lambda: self._call("warnings"))
+
+    def _end_test(self, request: Callable[[], Any]) -> None:
+        """A skipped test has not used its faults, so it has neither findings nor warnings."""
+        if self._is_skipped:
+            with suppress(AssertionError):
+                request()
+        else:
+            self._warn(request().get("warnings", []))
 
     def _report_pattern(self, *problems: str) -> None:
         """The server fails the test, unless it allows the finding."""

@@ -11,7 +11,6 @@ from ._kafka import TestKafka
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
-    parser.addini("kafka_strict", "has no effect: every finding fails a test", type="bool", default=False)
     parser.addini("kafka_warnings_as_errors", "every Kafka warning fails a test", type="bool", default=False)
 
 
@@ -30,15 +29,19 @@ def kafka(request: pytest.FixtureRequest) -> Iterator[TestKafka]:
         options = {**marker.kwargs, **options}
     options.setdefault("warnings_as_errors", request.config.getini("kafka_warnings_as_errors"))
     with TestKafka(**options) as cluster:
+        # A fixture that skips the test keeps this one out of the test's arguments.
+        request.node.compat_kafka = cluster
         yield cluster
 
 
 @pytest.hookimpl(hookwrapper=True)
 def pytest_runtest_makereport(item: pytest.Item) -> Generator[None, Any, None]:
     report = (yield).get_result()
-    if not report.failed or report.when == "teardown":
-        return
     # This also finds the clusters of the project's own fixtures.
-    for name, value in (getattr(item, "funcargs", None) or {}).items():
-        if isinstance(value, TestKafka):
+    values = {"kafka": getattr(item, "compat_kafka", None), **(getattr(item, "funcargs", None) or {})}
+    for name, value in values.items():
+        if not isinstance(value, TestKafka):
+            continue
+        value._is_skipped = report.skipped and report.when != "teardown"
+        if report.failed and report.when != "teardown":
             report.sections.append((f"Kafka report ({name})", value.report()))

@@ -10,7 +10,7 @@ internal static class FrameworkFailures
 
     static FrameworkFailures() => AppDomain.CurrentDomain.FirstChanceException += (_, thrown) =>
     {
-        if (Observer.Value is { } observe && IsAssertion(thrown.Exception.GetType()))
+        if (Observer.Value is { } observe && (IsAssertion(thrown.Exception.GetType()) || IsSkip(thrown.Exception)))
         {
             observe(thrown.Exception);
         }
@@ -18,6 +18,10 @@ internal static class FrameworkFailures
 
     /// <summary>Observes the rest of the calling method, and what it calls.</summary>
     public static void Observe(Action<Exception> observe) => Observer.Value = observe;
+
+    /// <summary>Whether a test has skipped itself, in xunit, NUnit, MSTest or TUnit.</summary>
+    public static bool IsSkip(Exception thrown) =>
+        thrown.GetType().Name is "SkipException" or "IgnoreException" or "InconclusiveException" or "AssertInconclusiveException" or "SkipTestException";
 
     // NUnit, MSTest, TUnit and the assertion libraries have that word in the names of their exceptions.
     private static bool IsAssertion(Type type) =>

@@ -31,13 +31,17 @@ public sealed class KafkaGroup
     /// <summary>Its <c>group.id</c>.</summary>
     public string Name { get; }
 
-    private IEnumerable<string> UsedGroups => _kafka.Traffic.Select(request => request.Group).OfType<string>();
-
     /// <summary>The group's committed offset for a partition, which is the next offset to read; null if there is none.</summary>
     public async Task<long?> CommittedAsync(string topic, int partition = 0)
     {
         string name = _topicOf(topic);
-        long? offset = (await ReadAsync(name)).Committed(name, partition);
+        State state = await ReadAsync(name);
+        long? offset = state.Committed(name, partition);
+        if (!state.Exists)
+        {
+            _kafka.CheckName("group", Name, _kafka.UsedGroups);
+        }
+
         if (offset is null && _kafka.Client.LatestImage?.Topics is { } topics && topics.Partition(new TopicPartition(name, partition)) is null)
         {
             IEnumerable<string> others = topics.ByName.ContainsKey(name) ? [] : topics.ByName.Keys;
@@ -58,7 +62,7 @@ public sealed class KafkaGroup
         await WaitAsync(state => state.Members == members, () => $"Group {Name} should have {Report.Count(members, "member")}", within);
         if (members == 0 && !hadMember && await TryReadAsync() is { Exists: false } && !_kafka.Traffic.Any(request => request.Group == Name))
         {
-            _kafka.ReportMissing(Name, UsedGroups, $"The check that group {Name} has no members may prove nothing, because there is no such group.");
+            _kafka.ReportMissing(Name, _kafka.UsedGroups, $"The check that group {Name} has no members may prove nothing, because there is no such group.");
         }
     }
 
@@ -140,16 +144,16 @@ public sealed class KafkaGroup
             within,
             ofTopic: content.Topic);
         CheckCommits(caughtUp, content.Topic, partition: null);
-        content.ReportDoubts(Name, caughtUp.Exists, UsedGroups);
+        content.ReportDoubts(Name, caughtUp.Exists, _kafka.UsedGroups);
         _kafka.Consumers.Inputs.NoteWait();
     }
 
     /// <inheritdoc/>
     public override string ToString() => Name;
 
-    /// <summary>Whether its coordinator shows that the group has not committed a record. It does not wait for the coordinator.</summary>
-    internal async Task<bool> LacksCommitAsync(TopicPartition partition, long offset) =>
-        await TryReadAsync(partition.Topic) is { } state && (state.Committed(partition.Topic, partition.Partition) ?? 0) <= offset;
+    /// <summary>Whether the group has committed a record; null while its coordinator is unavailable.</summary>
+    internal async Task<bool?> HasCommittedAsync(TopicPartition partition, long offset) =>
+        await TryReadAsync(partition.Topic) is { } state ? state.Committed(partition.Topic, partition.Partition) > offset : null;
 
     /// <summary>A sentence about its commit in relation to one record. It does not wait for the coordinator.</summary>
     internal async Task<string> DescribeProgressAsync(TopicPartition partition, long offset)
@@ -176,7 +180,7 @@ public sealed class KafkaGroup
     // A similar name reveals a typo.
     private string OtherGroups(State? state)
     {
-        string[] others = [.. UsedGroups.Except([Name]).Take(Report.MaxLines)];
+        string[] others = [.. _kafka.UsedGroups.Except([Name]).Take(Report.MaxLines)];
         return state is { Exists: false } && others.Length > 0 ? $"Clients use these groups: {string.Join(", ", others)}.\n" : "";
     }
 

@@ -56,6 +56,7 @@ public sealed partial class KafkaTopic
     internal async Task<Delivery> AppendAsync(ProducerRecord record, KeyHash usualHash)
     {
         DemandFitsRequest(record);
+        _kafka.CheckTopicName(Name);
         TopicImage topic = await CreateIfMissingAsync(Math.Max((record.Partition ?? 0) + 1, _kafka.DefaultPartitions));
         int partition = record.Partition ?? await ChoosePartitionAsync(topic, record.Key, usualHash);
         if (partition < 0 || partition >= topic.Partitions.Length)

@@ -75,9 +75,10 @@ internal sealed class SerializerCheck(TestKafka kafka, TopicRange range, WantedR
                 continue;
             }
 
-            // A test sends unreadable records on purpose.
+            // A test sends unreadable records on purpose, and expects copies of them as dead letters.
             decoder.Decode(record);
-            if (FindCause(decoder, type) is { } cause && !kafka.OwnRecords.Contains(partition, record.Offset, record.Timestamp))
+            if (FindCause(decoder, type) is { } cause && !kafka.OwnRecords.Contains(partition, record.Offset, record.Timestamp)
+                && !kafka.SentValues.IsCopy(range.Topic, record.Value))
             {
                 return $"{partition} offset {record.Offset}. {cause.TrimEnd('.')}.";
             }

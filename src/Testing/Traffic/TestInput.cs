@@ -23,6 +23,9 @@ internal sealed class TestInput(TopicPartition partition, long number, string? s
 
     public string? Scope => scope;
 
+    /// <summary>Whether a client has fetched any record of its topic since the test's first one.</summary>
+    public bool IsTopicRead { get; set; }
+
     /// <summary>Its offset if it is stored.</summary>
     public long? Offset
     {

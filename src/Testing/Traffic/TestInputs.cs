@@ -28,7 +28,7 @@ internal sealed class TestInputs
             }
 
             _count++;
-            var input = new TestInput(partition, _count, ScopeOf(partition.Topic));
+            var input = new TestInput(partition, _count, ScopeOf(partition.Topic)) { IsTopicRead = _lastByTopic.GetValueOrDefault(partition.Topic)?.IsTopicRead ?? false };
             _lastByTopic[partition.Topic] = input;
             if (_recent.Count == Limit)
             {
@@ -45,7 +45,13 @@ internal sealed class TestInputs
     {
         lock (_lock)
         {
-            if (_lastByTopic.TryGetValue(partition.Topic, out TestInput? input) && input.Partition == partition)
+            if (!_lastByTopic.TryGetValue(partition.Topic, out TestInput? input))
+            {
+                return;
+            }
+
+            input.IsTopicRead = true;
+            if (input.Partition == partition)
             {
                 input.NoteFetch(from, until);
             }
@@ -78,13 +84,13 @@ internal sealed class TestInputs
         }
     }
 
-    /// <summary>The last record for another topic of the same scope; null if there is none.</summary>
-    public TestInput? FindLastBeside(string topic)
+    /// <summary>The last record for each other topic of the same scope, the newest first.</summary>
+    public List<TestInput> ListLastBeside(string topic)
     {
         lock (_lock)
         {
             string? scope = ScopeOf(topic);
-            return _lastByTopic.Values.Where(input => input.Partition.Topic != topic && input.Scope == scope).MaxBy(input => input.Number);
+            return [.. _lastByTopic.Values.Where(input => input.Partition.Topic != topic && input.Scope == scope).OrderByDescending(input => input.Number)];
         }
     }
 

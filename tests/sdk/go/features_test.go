@@ -171,8 +171,23 @@ func TestFeatureWarningsAsErrors(t *testing.T) {
 		kafka.ExpectNoRecord("orders", Match{Value: "{}"}, 0)
 		return kafka.Close()
 	}
-	equal(t, compareText(Options{Strict: true}) == nil, true)
+	equal(t, compareText(Options{}) == nil, true)
 	equal(t, strings.Contains(fmt.Sprint(compareText(Options{WarningsAsErrors: true})), "compared as text"), true)
+}
+
+func TestFeatureStringKeepsItsBytes(t *testing.T) {
+	kafka := Start(t)
+	kafka.Send("orders", Message{Value: "caf\xe9"})
+	record := kafka.Read("orders")[0]
+	equal(t, string(record.ValueBytes), "caf\xe9")
+	equal(t, record.Value, "caf\xe9")
+}
+
+func TestFeatureSkippedTestNeedNotUseItsFault(t *testing.T) {
+	equal(t, t.Run("skipped", func(t *testing.T) {
+		Start(t).AddFault(missed)
+		t.Skip("the database is missing")
+	}), true)
 }
 
 // This ends the shared server, so test_packages.py runs it alone.

@@ -150,7 +150,7 @@ test('a warning fails only with warningsAsErrors', async (t) => {
         await kafka.send('orders', { value: { id: 1 } });
         await kafka.expectNoRecord('orders', { value: '{}', withinMs: 0 });
     };
-    await withKafka({ strict: true }, compareText);
+    await withKafka({}, compareText);
     assert.match(warn.mock.calls[0].arguments[0], /compared as text/);
     await assert.rejects(withKafka({ warningsAsErrors: true }, compareText), /compared as text/);
 });

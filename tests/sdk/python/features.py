@@ -125,6 +125,11 @@ def test_missed_fault_fails_but_keeps_the_first_failure() -> None:
         kafka.add_fault("Produce", drop=True)
 
 
+def test_skipped_test_need_not_use_its_fault(kafka: TestKafka) -> None:
+    kafka.add_fault("Produce", drop=True)
+    pytest.skip("the database is missing")
+
+
 def test_warning_fails_only_with_warnings_as_errors() -> None:
     def compare_text(**options: Any) -> None:
         with TestKafka(**options) as kafka:
@@ -132,7 +137,7 @@ def test_warning_fails_only_with_warnings_as_errors() -> None:
             kafka.expect_no_record("orders", "{}", within=0)
 
     with pytest.warns(CompatWarning, match="compared as text"):
-        compare_text(strict=True)
+        compare_text()
     with pytest.raises(AssertionError, match="compared as text"):
         compare_text(warnings_as_errors=True)
 

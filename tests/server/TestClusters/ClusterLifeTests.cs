@@ -12,7 +12,7 @@ public class ClusterLifeTests(ControlApiTests.SharedServer server) : IClassFixtu
     [Fact]
     public async Task A_cluster_fails_for_a_missed_fault_and_is_deleted()
     {
-        string cluster = await _client.CreateAsync("{'strict':false}");
+        string cluster = await _client.CreateAsync();
         await _client.PostAsync($"{cluster}/add-fault", "{'drop':true}");
         await _client.PostAsync($"{cluster}/add-fault", "{'hold':true,'optional':true}");
         Assert.Contains("drops", await _client.FailAsync(422, $"{cluster}/warnings"));

@@ -13,14 +13,13 @@ internal sealed record ClusterRequest(
     string? Release,
     int? Port,
     IReadOnlyList<string>? Allow,
-    bool? Strict,
     bool? WarningsAsErrors);
 
-internal sealed record WarningsRequest(bool? Strict, bool? WarningsAsErrors);
+internal sealed record WarningsRequest(bool? WarningsAsErrors);
 
 internal sealed record FindingRequest(string Name, string Message);
 
-internal sealed record ResetRequest(IReadOnlyList<string>? Keep, bool? Strict, bool? WarningsAsErrors);
+internal sealed record ResetRequest(IReadOnlyList<string>? Keep, bool? WarningsAsErrors);
 
 internal sealed record BrokerRequest(int Broker);
 

@@ -9,8 +9,8 @@ import org.junit.jupiter.api.Test;
 /** Both tests cause the same advisory warning. */
 class AdvisoryTest {
     @Test
-    @CompatKafka(strict = true)
-    void strict(TestKafka kafka) {
+    @CompatKafka
+    void byDefault(TestKafka kafka) {
         compareText(kafka);
     }
 

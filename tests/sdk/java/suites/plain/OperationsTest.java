@@ -96,16 +96,16 @@ class OperationsTest {
 
     @Test
     void missedFaultFailsTheClose() {
-        TestKafka kafka = TestKafka.create(KafkaOptions.defaults().strict());
+        TestKafka kafka = TestKafka.create(KafkaOptions.defaults());
         kafka.addFault(FaultRule.drop().api("Produce"));
         assertTrue(assertThrows(AssertionError.class, kafka::close).getMessage().contains("Produce"));
         assertThrows(CompatException.class, kafka::brokers);
     }
 
     @Test
-    void warningFailsOnlyWithWarningsAsErrors(TestKafka strict) {
+    void warningFailsOnlyWithWarningsAsErrors(TestKafka passing) {
         TestKafka failing = TestKafka.create(KafkaOptions.defaults().warningsAsErrors());
-        for (TestKafka kafka : List.of(strict, failing)) {
+        for (TestKafka kafka : List.of(passing, failing)) {
             kafka.send("orders", Message.of("{\"id\":1}"));
             kafka.expectNoRecord("orders", Message.of("{}"), Duration.ZERO);
         }

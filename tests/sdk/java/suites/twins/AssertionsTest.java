@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import shop.Shop;
 
 /** Each test passes for the correct application, and fails for its broken twin. */
-@CompatKafka(topics = "orders", partitions = 2, strict = true)
+@CompatKafka(topics = "orders", partitions = 2)
 class AssertionsTest {
     private static final Duration BRIEFLY = Duration.ofMillis(50);
 

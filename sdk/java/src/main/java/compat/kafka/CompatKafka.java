@@ -9,7 +9,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
  * Passes a new cluster to each test that has a {@link TestKafka} parameter. A failed test prints what the brokers saw.
- * The annotation of a method replaces that of its class. Spring tests use {@link compat.kafka.spring.EmbeddedKafka}.
+ * The annotation of a method replaces that of its class. One with only {@link #allow} or {@link #warningsAsErrors} keeps the
+ * cluster of its class, also that of {@link compat.kafka.spring.EmbeddedKafka}, which Spring tests use.
  */
 @Target({ElementType.TYPE, ElementType.METHOD})
 @Retention(RetentionPolicy.RUNTIME)
@@ -43,9 +44,6 @@ public @interface CompatKafka {
 
     /** The findings that do not fail the test, such as "unread-input". The JUnit parameter "compat.allow" names them for all tests. */
     String[] allow() default {};
-
-    /** Has no effect, because every finding fails a test. */
-    boolean strict() default false;
 
     /** Fails a test for all warnings, including future ones. The JUnit parameter "compat.warningsAsErrors" does so for all tests. */
     boolean warningsAsErrors() default false;

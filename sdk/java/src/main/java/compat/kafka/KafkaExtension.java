@@ -2,6 +2,8 @@ package compat.kafka;
 
 import compat.kafka.internal.JupiterTests;
 import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
@@ -13,7 +15,8 @@ import org.junit.jupiter.api.extension.TestInstancePreConstructCallback;
 
 /** The JUnit extension behind {@link CompatKafka}. */
 final class KafkaExtension
-        implements BeforeEachCallback, BeforeAllCallback, TestInstancePreConstructCallback, ParameterResolver, AfterEachCallback {
+        implements BeforeEachCallback, BeforeAllCallback, TestInstancePreConstructCallback, ParameterResolver, AfterEachCallback,
+                AfterAllCallback {
     private static final ExtensionContext.Namespace NAMESPACE = ExtensionContext.Namespace.create(KafkaExtension.class);
 
     /** JUnit closes a stored CloseableResource before 5.13, and a stored AutoCloseable since then. */
@@ -27,18 +30,20 @@ final class KafkaExtension
 
     @Override
     public void beforeAll(ExtensionContext context) {
+        JupiterTests.begin(context);
         startIfShared(context);
     }
 
     /** With the lifecycle PER_CLASS, Spring starts its context before {@link #beforeAll}. */
     @Override
     public void preConstructTestInstance(TestInstanceFactoryContext factory, ExtensionContext context) {
+        JupiterTests.begin(context);
         startIfShared(context);
     }
 
     @Override
     public boolean supportsParameter(ParameterContext parameter, ExtensionContext context) {
-        return parameter.getParameter().getType() == TestKafka.class;
+        return parameter.getParameter().getType() == TestKafka.class && JupiterTests.compatKafka(context).isPresent();
     }
 
     @Override
@@ -48,12 +53,12 @@ final class KafkaExtension
             return open(annotation);
         }
         ExtensionContext.Store store = context.getStore(NAMESPACE);
-        Owned owned = store.get(annotation, Owned.class);
+        Owned owned = store.get(keyOf(annotation), Owned.class);
         if (owned == null) {
             // The cluster keeps the names, so that they also hold on the test's other threads.
-            KafkaOptions options = options(annotation).allow(JupiterTests.allowed(context));
+            KafkaOptions options = options(annotation).allow(JupiterTests.allowed(context).toArray(String[]::new));
             owned = new Owned(annotation.attach() ? open(annotation) : TestKafka.create(options));
-            store.put(annotation, owned);
+            store.put(keyOf(annotation), owned);
         }
         return owned.kafka();
     }
@@ -65,13 +70,30 @@ final class KafkaExtension
 
     @Override
     public void afterEach(ExtensionContext context) {
-        CompatKafka annotation = JupiterTests.compatKafka(context).orElseThrow();
-        Owned owned = context.getStore(NAMESPACE).get(annotation, Owned.class);
+        try {
+            JupiterTests.compatKafka(context).ifPresent(annotation -> finish(context, annotation));
+        } finally {
+            JupiterTests.end(context);
+        }
+    }
+
+    @Override
+    public void afterAll(ExtensionContext context) {
+        JupiterTests.end(context);
+    }
+
+    private static void finish(ExtensionContext context, CompatKafka annotation) {
+        Owned owned = context.getStore(NAMESPACE).get(keyOf(annotation), Owned.class);
         if (owned != null) {
             JupiterTests.finish(context, owned.kafka());
         } else if (annotation.shared()) {
             JupiterTests.finish(context, open(annotation));
         }
+    }
+
+    /** Annotations that differ only in findings and warnings mean the same cluster. */
+    private static Object keyOf(CompatKafka annotation) {
+        return List.of(options(annotation).json(), annotation.attach());
     }
 
     private static void startIfShared(ExtensionContext context) {

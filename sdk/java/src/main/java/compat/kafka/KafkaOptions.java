@@ -52,11 +52,6 @@ public final class KafkaOptions {
         return new KafkaOptions(json.with("allow", List.of(findings)));
     }
 
-    /** Has no effect, because every finding fails a test. */
-    public KafkaOptions strict() {
-        return this;
-    }
-
     /** Makes {@link TestKafka#close} fail for all warnings, including those of later releases. */
     public KafkaOptions warningsAsErrors() {
         return new KafkaOptions(json.with("warningsAsErrors", true));

@@ -4,7 +4,9 @@ import compat.kafka.CompatException;
 import compat.kafka.CompatKafka;
 import compat.kafka.TestKafka;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.platform.commons.support.AnnotationSupport;
 
@@ -12,24 +14,38 @@ import org.junit.platform.commons.support.AnnotationSupport;
 public final class JupiterTests {
     private static final String ALLOW = "compat.allow";
     private static final String WARNINGS_AS_ERRORS = "compat.warningsAsErrors";
+    private static final String EMBEDDED = "embedded";
+    private static final ExtensionContext.Namespace NAMESPACE = ExtensionContext.Namespace.create(JupiterTests.class);
 
     private JupiterTests() {
     }
 
-    /** Returns the annotation of the test method, or else that of the nearest class. */
+    /** Notes that the class has a cluster without {@link CompatKafka}. */
+    public static void markEmbedded(ExtensionContext context) {
+        context.getStore(NAMESPACE).put(EMBEDDED, true);
+    }
+
+    /** Returns the annotation that selects the test's cluster: that of the method, or else that of the nearest class. */
     public static Optional<CompatKafka> compatKafka(ExtensionContext context) {
-        return AnnotationSupport.findAnnotation(context.getElement(), CompatKafka.class)
-                .or(() -> context.getParent().flatMap(JupiterTests::compatKafka));
+        List<CompatKafka> all = annotations(context);
+        boolean isEmbedded = context.getStore(NAMESPACE).get(EMBEDDED) != null;
+        return all.stream().filter(JupiterTests::selectsCluster).findFirst().or(() -> isEmbedded ? Optional.empty() : all.stream().findFirst());
     }
 
-    /** Returns the findings that the test allows, separated by commas. */
-    public static String allowed(ExtensionContext context) {
-        String ofTest = compatKafka(context).map(annotation -> String.join(",", annotation.allow())).orElse("");
-        return context.getConfigurationParameter(ALLOW).orElse("") + "," + ofTest;
+    /** Returns the findings that the test and its classes allow. */
+    public static List<String> allowed(ExtensionContext context) {
+        Stream<String> annotated = annotations(context).stream().flatMap(annotation -> Stream.of(annotation.allow()));
+        return Stream.concat(context.getConfigurationParameter(ALLOW).stream(), annotated).filter(name -> !name.isBlank()).toList();
     }
 
+    /** Allows the findings of a test or class until {@link #end}. */
     public static void begin(ExtensionContext context) {
-        AllowedFindings.set(allowed(context));
+        AllowedFindings.set(String.join(",", allowed(context)));
+    }
+
+    /** Returns to the findings of the enclosing class. */
+    public static void end(ExtensionContext context) {
+        AllowedFindings.set(String.join(",", context.getParent().map(JupiterTests::allowed).orElse(List.of())));
     }
 
     /** Reports the test's missed faults and warnings, and what the brokers saw if it failed. */
@@ -42,8 +58,6 @@ public final class JupiterTests {
         } catch (AssertionError | CompatException error) {
             warnings = List.of(error.getMessage());
             fails = true;
-        } finally {
-            AllowedFindings.set("");
         }
         for (String warning : warnings) {
             context.publishReportEntry("compat.warning", warning);
@@ -57,8 +71,21 @@ public final class JupiterTests {
         }
     }
 
+    /** Returns the annotations of the method and its classes, the nearest first. */
+    private static List<CompatKafka> annotations(ExtensionContext context) {
+        return Stream.iterate(context, Objects::nonNull, each -> each.getParent().orElse(null))
+                .flatMap(each -> AnnotationSupport.findAnnotation(each.getElement(), CompatKafka.class).stream())
+                .toList();
+    }
+
+    private static boolean selectsCluster(CompatKafka annotation) {
+        boolean hasOptions = annotation.brokers() != 1 || annotation.port() != 0 || annotation.shared() || annotation.attach()
+                || annotation.topics().length + annotation.settings().length + annotation.seed().length > 0 || !annotation.release().isEmpty();
+        return hasOptions || annotation.allow().length == 0 && !annotation.warningsAsErrors();
+    }
+
     private static boolean areWarningsErrors(ExtensionContext context) {
-        return isSet(context, WARNINGS_AS_ERRORS) || compatKafka(context).filter(CompatKafka::warningsAsErrors).isPresent();
+        return isSet(context, WARNINGS_AS_ERRORS) || annotations(context).stream().anyMatch(CompatKafka::warningsAsErrors);
     }
 
     private static boolean isSet(ExtensionContext context, String parameter) {

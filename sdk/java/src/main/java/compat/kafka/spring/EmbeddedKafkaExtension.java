@@ -3,7 +3,10 @@ package compat.kafka.spring;
 import compat.kafka.TestKafka;
 import compat.kafka.internal.JupiterTests;
 import java.util.Optional;
+import org.junit.jupiter.api.extension.AfterAllCallback;
+import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.AfterTestExecutionCallback;
+import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.BeforeTestExecutionCallback;
 import org.junit.jupiter.api.extension.ConditionEvaluationResult;
@@ -15,21 +18,29 @@ import org.junit.jupiter.api.extension.ParameterResolver;
 
 /** The JUnit extension behind {@link EmbeddedKafka}. */
 final class EmbeddedKafkaExtension
-        implements ExecutionCondition, BeforeEachCallback, ParameterResolver, BeforeTestExecutionCallback, AfterTestExecutionCallback {
+        implements ExecutionCondition, BeforeAllCallback, BeforeEachCallback, ParameterResolver, BeforeTestExecutionCallback,
+                AfterTestExecutionCallback, AfterEachCallback, AfterAllCallback {
     private static final ExtensionContext.Namespace NAMESPACE = ExtensionContext.Namespace.create(EmbeddedKafkaExtension.class);
 
     /** Conditions run before the constructor and all callbacks, whatever the order of the annotations. */
     @Override
     public ConditionEvaluationResult evaluateExecutionCondition(ExtensionContext context) {
+        JupiterTests.markEmbedded(context);
         if (JupiterSpring.of(context).isEmpty()) {
             ClassCluster.of(context).ifPresent(EmbeddedCluster::setSystemProperties);
         }
         return ConditionEvaluationResult.enabled("@EmbeddedKafka disables no test");
     }
 
+    @Override
+    public void beforeAll(ExtensionContext context) {
+        JupiterTests.begin(context);
+    }
+
     /** Another cluster may have set the properties since Spring cached this context. */
     @Override
     public void beforeEach(ExtensionContext context) {
+        JupiterTests.begin(context);
         cluster(context).ifPresent(EmbeddedCluster::setSystemProperties);
     }
 
@@ -52,10 +63,7 @@ final class EmbeddedKafkaExtension
     /** The test may close its context, so the cluster is looked up first. */
     @Override
     public void beforeTestExecution(ExtensionContext context) {
-        cluster(context).ifPresent(cluster -> {
-            context.getStore(NAMESPACE).put(EmbeddedCluster.class, cluster);
-            JupiterTests.begin(context);
-        });
+        cluster(context).ifPresent(cluster -> context.getStore(NAMESPACE).put(EmbeddedCluster.class, cluster));
     }
 
     /** By the time of afterEach, DirtiesContext may have closed the cluster. */
@@ -65,6 +73,16 @@ final class EmbeddedKafkaExtension
         if (cluster != null) {
             JupiterTests.finish(context, cluster.kafka());
         }
+    }
+
+    @Override
+    public void afterEach(ExtensionContext context) {
+        JupiterTests.end(context);
+    }
+
+    @Override
+    public void afterAll(ExtensionContext context) {
+        JupiterTests.end(context);
     }
 
     private static Optional<EmbeddedCluster> cluster(ExtensionContext context) {
