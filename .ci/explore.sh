@@ -38,6 +38,8 @@ simulate() {
 # test_and_simulate SECONDS
 test_and_simulate() {
     local end=$((SECONDS + $1))
+    run_in_new_order tools
+    run_in_new_order operations
     run_seeded_tests "$(($1 * percent_for_tests / 100))"
     simulate 2 "$((end - SECONDS))"
 }
@@ -56,7 +58,7 @@ check_reach() {
 
 # Prints the files of the test classes that take seeds. The simulation's scenarios run directly.
 seeded_test_files() {
-    grep --recursive --files-with-matches --include='*Tests.cs' --extended-regexp 'TestSeeds\.(Run|One|Select)|\.ForAll\(' tests \
+    grep --recursive --files-with-matches --include='*Tests.cs' --extended-regexp 'TestSeeds\.(Run|One|Select)|\.ForAll\(|Law\.CheckAsync' tests \
         | grep --invert-match --extended-regexp '^tests/(architecture/|cluster/(Simulation|PowerCut|Damage)Tests\.cs)' | sort
 }
 
@@ -73,6 +75,17 @@ run_seeded_tests() {
         done
         round=$((round + 1))
     done
+}
+
+# run_in_new_order PROJECT runs all its tests, which share one broker, in the order of a new seed.
+run_in_new_order() {
+    local seed=$((RANDOM << 15 | RANDOM)) passed=0 failed=0 skipped=0 counted_logs=()
+    echo "tests/$1 runs in the order of seed $seed"
+    if ! COMPAT_SEEDS=$seed COMPAT_REQUIRE_CLIENTS='' run_tests "explore/$1-order" "tests/$1" --filter "$without_release_files" >/dev/null; then
+        echo "COMPAT_SEEDS=$seed dotnet test -c Release tests/$1" | tee --append "$explore_logs/tests.replays"
+    fi
+    count_tests "explore/$1-order" 1
+    record tests "$passed" "$failed" 'tests of the tools in a new order'
 }
 
 # run_seeded_project PROJECT LOG FILES
