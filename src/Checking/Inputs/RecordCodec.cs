@@ -22,6 +22,7 @@ internal sealed class RecordCodec : IDisposable
     private readonly RemoteSchemas _schemas;
     private readonly WritePlan _plan;
     private readonly OutputText _text;
+    private IEnumerable<RecordLine> _unchecked;
 
     public RecordCodec(
         IRegistryConnection registry, Samples samples, PayloadFormat valueFormat, AllowedFindings allowed, Action<string> warn)
@@ -32,7 +33,8 @@ internal sealed class RecordCodec : IDisposable
         var value = new FormatChoice(valueFormat, Message: samples.ValueMessage);
         var options = new WriteOptions(new RecordFileOptions(RecordFormat.Auto)) { Value = value };
         var warnings = new WriteWarnings((line, text) => warn($"--input, line {line}: {text}"), Spell) { Allowed = allowed };
-        _plan = new WritePlan(new InputTarget(samples.Topic, _schemas), options, warnings, nowMs: 0, CopySamples);
+        _plan = new WritePlan(new InputTarget(samples.Topic, _schemas), options, warnings, nowMs: 0);
+        _unchecked = CopySamples();
         _text = new OutputText(_schemas, samples.Topic, valueFormat);
 
         IEnumerable<RecordLine> CopySamples() =>
@@ -49,6 +51,9 @@ internal sealed class RecordCodec : IDisposable
         {
             lock (_lock)
             {
+                // A scenario's registry has its schemas only now.
+                _plan.Check(_unchecked);
+                _unchecked = [];
                 _plan.Prepare(record);
                 return record;
             }

@@ -82,8 +82,8 @@ internal sealed class Samples
         var times = new TimeText(HostMachine.Time.GetUtcNow().ToUnixTimeMilliseconds());
 
         // The check has no options for the format, and whole records are never ambiguous.
-        var options =
-            new RecordFileOptions(RecordFiles.FormatOfFile(_path)) { Spell = (_, _) => """lines like {"key": ..., "value": ...}""" };
+        Func<string, string, string> spell = (_, _) => """lines like {"key": ..., "value": ...}""";
+        var options = new RecordFileOptions(RecordFiles.FormatOfFile(_path)) { Spell = spell, Warnings = new WriteWarnings((_, _) => { }, spell) };
         try
         {
             return [.. RecordFiles.Read(text, options, times).Where(record => !record.IsVoid).Take(count)];

@@ -23,11 +23,11 @@ public sealed class KeyPartitioner
     /// <summary>Its name in options and settings.</summary>
     public string Name { get; }
 
-    internal static KeyPartitioner[] All => [Librdkafka, Java, Sarama];
-
     internal static KeyPartitioner Sarama { get; } = new("fnv1a_random", "sarama, kafka-go's Hash");
 
-    private string Description => $"{Name} ({_clients})";
+    internal static KeyPartitioner[] All { get; } = [Librdkafka, Java, Sarama];
+
+    internal string Description => $"{Name} ({_clients})";
 
     /// <summary>The partitioner of a name; null if there is none.</summary>
     public static KeyPartitioner? Find(string name) => Array.Find(All, each => each.Name == name);
@@ -40,8 +40,4 @@ public sealed class KeyPartitioner
         { IsEmpty: false } bytes => Partitioner.Crc32PartitionOf(bytes.Span, partitions),
         _ => null,
     };
-
-    /// <summary>Sentences for a user who has chosen no partitioner with <paramref name="option"/>.</summary>
-    internal string DescribeAsAssumed(string option) =>
-        $"The partitioner is assumed to be {Name}. To place keys as their producer does, use {option} with {Choices}.";
 }

@@ -49,7 +49,6 @@ internal sealed class FilterTerm : IFieldVisitor, ICondition
         _integer = long.TryParse(operand, CultureInfo.InvariantCulture, out long integer) ? integer : null;
         _time = TimeOperand.Parse(operand);
         _hex = HexOperand.Parse(name, sign, operand);
-        DateBoundary = name is null ? null : _time?.DescribeBoundary(name, sign, operand);
         _path = name is null ? null : new FieldPath(name);
         _asWord = _path is { IsField: true } ? new TextSearch(name + sign + operand) : null;
 
@@ -70,7 +69,8 @@ internal sealed class FilterTerm : IFieldVisitor, ICondition
 
     public bool IsPartition { get; }
 
-    public string? DateBoundary { get; }
+    /// <summary>Whether only the field counts. Otherwise a record without it is searched for the term as text.</summary>
+    public bool IsNeverText { get; init; }
 
     public bool ExcludesByContent => _path is { IsHeader: false } && !_isOffset && (IsNegated || _sign == "!=");
 
@@ -275,6 +275,6 @@ internal sealed class FilterTerm : IFieldVisitor, ICondition
         }
 
         // Without such a field, the term may be plain text, as in a URL or in a log line with level=error.
-        return !_hasField && _asWord is not null && IsInText(_asWord, record, text);
+        return !_hasField && !IsNeverText && _asWord is not null && IsInText(_asWord, record, text);
     }
 }

@@ -1,46 +1,49 @@
 using System.Text;
+using Compat.Operations.Values;
 using Compat.Wire.Records;
 
 namespace Compat.Operations.Filtering;
 
 /// <summary>
-/// A piece of JSON in a filter, such as <c>"status": "failed"</c>. The filter's syntax gives its quotes and spaces another meaning, so a
-/// record matches if it fits those terms or contains the piece.
+/// A piece of JSON in a filter, such as <c>"status": "failed"</c>. A record matches if it has each of the piece's members, at any depth
+/// and with the whole value.
 /// </summary>
 internal sealed class PastedJson : ICondition
 {
-    private const string AfterNumber = ",}] \t\r\n";
-
     private readonly string _typed;
-    private readonly List<FilterTerm> _terms;
     private readonly bool _isNegated;
-    private readonly TextSearch[] _forms;
-    private readonly TextSearch[] _wholeForms;
-    private bool _wasFound;
+    private readonly List<Member> _members;
 
-    /// <param name="typed">The piece.</param>
-    /// <param name="terms">The same text as terms; empty if it is only JSON.</param>
-    public PastedJson(string typed, List<FilterTerm> terms)
+    private PastedJson(string typed, JsonToken[] tokens)
     {
         _typed = typed;
-        _terms = terms;
         _isNegated = typed[0] == '-';
-        string piece = _isNegated ? typed[1..] : typed;
-
-        // The console indents JSON, so a copy from there has other white space than the record.
-        string[] forms = [piece, WithSpacing(piece, ":", ","), WithSpacing(piece, ": ", ", "), WithSpacing(piece, " : ", ",")];
-        _forms = [.. forms.Distinct().Select(form => new TextSearch(form))];
-        _wholeForms = char.IsAsciiDigit(piece[^1])
-            ? [.. forms.Distinct().SelectMany(form => AfterNumber.Select(end => new TextSearch(form + end)))]
-            : _forms;
+        _members = [.. SplitMembers(tokens).Select(member => new Member(new JsonPiece(member)))];
     }
 
     public bool ExcludesByContent => _isNegated;
 
-    /// <summary>The offset of the first record that had the piece's value only inside a longer one, such as 7 in 77.</summary>
-    public long? FirstPartialMatch { get; private set; }
+    /// <summary>The piece with which a filter's text begins; null unless that is JSON with a member's name.</summary>
+    public static PastedJson? Read(ref ReadOnlySpan<char> text)
+    {
+        string typed = text[..LengthAt(text)].ToString();
+        string piece = typed is ['-', .. var negated] ? negated : typed;
 
-    private bool EndsWithValue => _typed[^1] == '"' || char.IsAsciiDigit(_typed[^1]);
+        // The copy may have begun inside the first name.
+        if (piece == "" || JsonPiece.Split(Encoding.UTF8.GetBytes(char.IsLetter(piece[0]) ? $"\"{piece}" : piece)) is not { } tokens)
+        {
+            return null;
+        }
+
+        // Partitions are selected before any record is read, so that is a term.
+        if (tokens is [var name, _, { Kind: JsonTokenKind.Number }] && name.Text.AsSpan().SequenceEqual("partition"u8) && !piece.Contains(' '))
+        {
+            return null;
+        }
+
+        text = text[typed.Length..];
+        return new PastedJson(typed, tokens);
+    }
 
     /// <summary>The length of the piece with which a text begins; 0 unless it has a member's name.</summary>
     public static int LengthAt(ReadOnlySpan<char> text)
@@ -56,58 +59,49 @@ internal sealed class PastedJson : ICondition
         return hasName ? at : 0;
     }
 
-    /// <summary>Whether white space separates a name from a JSON value. As terms, they would be unrelated words.</summary>
-    public static bool HasSpacedValue(ReadOnlySpan<char> piece)
-    {
-        for (int at = 0; at < piece.Length; at = EndOfToken(piece, at))
-        {
-            if (piece[at..] is [':', var next, ..] && char.IsWhiteSpace(next) && StartsWithValue(piece[(at + 1)..].TrimStart()))
-            {
-                return true;
-            }
-        }
-
-        return false;
-    }
-
     public bool Matches(in Record record, RecordText text)
     {
-        bool fitsTerms = true;
-        foreach (FilterTerm term in _terms)
+        // Every member sees every record, so that a misspelt name is noticed.
+        bool hasAll = true;
+        foreach (Member member in _members)
         {
-            fitsTerms = fitsTerms && term.Matches(record, text);
+            hasAll &= member.IsIn(record, text);
         }
 
-        bool isFoundByTerms = _isNegated ? !fitsTerms : fitsTerms && _terms.Count > 0;
-        bool isFound = isFoundByTerms || IsIn(_forms, record, text);
-        _wasFound |= isFound;
-        if (isFound && FirstPartialMatch is null && EndsWithValue && !IsIn(_wholeForms, record, text))
-        {
-            FirstPartialMatch = record.Offset;
-        }
-
-        return isFound != _isNegated;
+        return hasAll != _isNegated;
     }
 
     public bool MatchedUndecoded(in Record record, RecordText text) => _isNegated && text.Value.HidesFields(record);
 
     public TermFacts Explain()
     {
-        if (_terms is not [var only] || only.Explain() is not { Field: not null } facts)
-        {
-            return new TermFacts(_typed, $"is a piece of JSON, which is searched as text{(_isNegated ? " and must not occur" : "")}.");
-        }
-
-        // The piece may be a member of an inner object.
-        FieldPresence presence = _wasFound ? FieldPresence.Present : facts.Presence;
-        return facts with { Meaning = $"{facts.Meaning} It is also searched as typed.", Presence = presence };
+        string meaning = $"is JSON that a record must {(_isNegated ? "not " : "")}have, with whole values.";
+        TermFacts? telling = _members.Select(member => member.Explain()).OfType<TermFacts>().MinBy(facts => (facts.NearMiss is null, facts.Presence));
+        return (telling ?? new TermFacts("", "")) with { Text = _typed, Meaning = meaning };
     }
 
-    private static bool StartsWithValue(ReadOnlySpan<char> text) =>
-        text is ['"' or '{' or '[' or (>= '0' and <= '9'), ..] or ['-', >= '0' and <= '9', ..]
-        || text.StartsWith("true", StringComparison.Ordinal)
-        || text.StartsWith("false", StringComparison.Ordinal)
-        || text.StartsWith("null", StringComparison.Ordinal);
+    /// <summary>Members need not be neighbours in a record. Inside brackets, and after a closing one, they must.</summary>
+    private static IEnumerable<ArraySegment<JsonToken>> SplitMembers(JsonToken[] tokens)
+    {
+        int start = 0;
+        int depth = 0;
+        for (int at = 0; at <= tokens.Length; at++)
+        {
+            if (at == tokens.Length || (depth == 0 && tokens[at].Is(',')) || (at == tokens.Length - 1 && tokens[at].Is(',')))
+            {
+                if (at > start)
+                {
+                    yield return new ArraySegment<JsonToken>(tokens, start, at - start);
+                }
+
+                start = at + 1;
+            }
+            else if (tokens[at] is { Kind: JsonTokenKind.Sign, Text: [var sign] } && sign is not ((byte)',' or (byte)':'))
+            {
+                depth += sign is (byte)'{' or (byte)'[' ? 1 : -1;
+            }
+        }
+    }
 
     private static bool EndsAt(ReadOnlySpan<char> text, int at)
     {
@@ -144,38 +138,77 @@ internal sealed class PastedJson : ICondition
         return Math.Min(at + 1, text.Length);
     }
 
-    private static string WithSpacing(string piece, string colon, string comma)
+    /// <summary>
+    /// A name with a plain value is also the term NAME=VALUE, which knows paths, a schema's other spellings and the parts of a record.
+    /// </summary>
+    private sealed class Member
     {
-        var result = new StringBuilder();
-        for (int at = 0; at < piece.Length; at = EndOfToken(piece, at))
+        private readonly JsonPiece _piece;
+        private readonly JsonPiece? _name;
+        private readonly FilterTerm? _term;
+        private readonly bool _isField;
+        private bool _hasSeenName;
+
+        public Member(JsonPiece piece)
         {
-            if (!char.IsWhiteSpace(piece[at]))
+            _piece = piece;
+            if (piece.Tokens is not [{ Kind: JsonTokenKind.String } first, var colon, { Kind: not (JsonTokenKind.Sign or JsonTokenKind.OpenString) } value] || !colon.Is(':'))
             {
-                result.Append(piece[at] switch
-                {
-                    ':' => colon,
-                    ',' => comma,
-                    _ => piece[at..EndOfToken(piece, at)],
-                });
+                return;
             }
+
+            string name = Encoding.UTF8.GetString(first.Text);
+            if (name == "partition" || (name == "offset" && value.Kind != JsonTokenKind.Number))
+            {
+                return;
+            }
+
+            _name = new JsonPiece(piece.Tokens[..2]);
+            _isField = name != "offset" && new FieldPath(name).IsField;
+            _term = new FilterTerm(name, "=", Encoding.UTF8.GetString(value.Text), value.Kind == JsonTokenKind.String, literal: "") { Typed = "", IsNeverText = true };
         }
 
-        return result.ToString();
-    }
-
-    private static bool IsInBrief(TextSearch form, in Record record, PayloadText part) =>
-        part.Decoder.HasBriefForm && form.IsIn(part.Decoder.Brief(record));
-
-    private static bool IsIn(TextSearch[] forms, in Record record, RecordText text)
-    {
-        foreach (TextSearch form in forms)
+        public bool IsIn(in Record record, RecordText text)
         {
-            if (FilterTerm.IsAnywhere(form, record, text) || IsInBrief(form, record, text.Value) || IsInBrief(form, record, text.Key))
+            if (IsIn(_piece, record, text))
             {
+                _hasSeenName = true;
                 return true;
             }
+
+            if (_term is null)
+            {
+                return false;
+            }
+
+            bool hasName = IsIn(_name!, record, text);
+            _hasSeenName |= hasName;
+            return (!hasName || (_isField && text.Value.Type is not null)) && _term.Matches(record, text);
         }
 
-        return false;
+        public TermFacts? Explain()
+        {
+            TermFacts? facts = _term?.Explain();
+            return _hasSeenName && facts is not null ? facts with { Presence = FieldPresence.Present, NearMiss = null } : facts;
+        }
+
+        private static bool IsIn(JsonPiece piece, in Record record, RecordText text)
+        {
+            foreach (RecordHeaderView header in record.Headers)
+            {
+                if (piece.IsIn(header.Value))
+                {
+                    return true;
+                }
+            }
+
+            return IsIn(piece, record, text.Value) || IsIn(piece, record, text.Key);
+        }
+
+        private static bool IsIn(JsonPiece piece, in Record record, PayloadText part)
+        {
+            PayloadDecoder decoder = part.Decoder;
+            return piece.IsIn(part.Of(record)) || (decoder.HasBriefForm && piece.IsIn(decoder.Brief(record)));
+        }
     }
 }

@@ -80,8 +80,8 @@ public sealed class PayloadText : ISchemaLookup
     internal bool HidesFields(in Record record) =>
         IsUndecoded(record) || (_isCurrent && Decoder.Kind == PayloadKind.Stored && !RecordLineWriter.IsText(Decoder.BytesOf(record)));
 
-    private bool NamesSchema(in Record record) =>
-        WireFormat.Read(Decoder.BytesOf(record), record.Headers, Decoder.IsKey, out _) is { IsPlausible: true };
+    private bool NamesSchema(in Record record) => !(Decoder.IsKey && record.Key.Length == sizeof(long))
+        && WireFormat.Read(Decoder.BytesOf(record), record.Headers, Decoder.IsKey, out _) is { IsPlausible: true };
 
     private ReadOnlySpan<byte> Read(in Record record, int cutAfterBytes)
     {

@@ -16,7 +16,6 @@ public sealed class RecordFilter
     /// <summary>The terms of a filter.</summary>
     public const int MaxTerms = 32;
 
-    private readonly List<FilterTerm> _terms = [];
     private readonly List<ICondition> _ofRecords = [];
     private readonly List<FilterTerm> _ofPartitions = [];
 
@@ -31,8 +30,9 @@ public sealed class RecordFilter
 
         for (ReadOnlySpan<char> rest = text.AsSpan().TrimStart(); !rest.IsEmpty; rest = rest.TrimStart())
         {
-            if (TryAddJson(ref rest))
+            if (PastedJson.Read(ref rest) is { } piece)
             {
+                _ofRecords.Add(piece);
                 continue;
             }
 
@@ -43,7 +43,7 @@ public sealed class RecordFilter
             }
         }
 
-        if (Math.Max(_terms.Count, _ofRecords.Count) > MaxTerms)
+        if (_ofPartitions.Count + _ofRecords.Count > MaxTerms)
         {
             throw new FormatException($"A filter may have at most {MaxTerms} terms.");
         }
@@ -51,9 +51,6 @@ public sealed class RecordFilter
 
     /// <summary>Whether it selects every record of the partitions that it selects.</summary>
     public bool IsEmpty => _ofRecords.Count == 0;
-
-    /// <summary>A line for each term whose result depends on whether a date means its first instant or its whole period.</summary>
-    public IEnumerable<string> DateBoundaries => _terms.Select(term => term.DateBoundary).OfType<string>();
 
     internal bool HasTerms => _ofRecords.Count + _ofPartitions.Count > 0;
 
@@ -80,8 +77,6 @@ public sealed class RecordFilter
     /// <summary>The facts of each term so far, in the order in which the terms are tested.</summary>
     public List<TermFacts> Explain() => [.. _ofPartitions.Concat(_ofRecords).Select(term => term.Explain())];
 
-    internal IEnumerable<PastedJson> FindPastedPieces() => _ofRecords.OfType<PastedJson>();
-
     /// <inheritdoc cref="ICondition.MatchedUndecoded"/>
     internal bool MatchedUndecoded(in Record record, RecordText text)
     {
@@ -98,7 +93,6 @@ public sealed class RecordFilter
 
     private void Add(FilterTerm term)
     {
-        _terms.Add(term);
         if (term.IsPartition)
         {
             _ofPartitions.Add(term);
@@ -126,54 +120,6 @@ public sealed class RecordFilter
         _ofRecords.Add(new SpacedBytes($"{first.Typed}{following}", bytes, terms));
         rest = rest[following.Length..];
         return true;
-    }
-
-    private bool TryAddJson(ref ReadOnlySpan<char> rest)
-    {
-        int length = PastedJson.LengthAt(rest);
-        if (length == 0)
-        {
-            return false;
-        }
-
-        List<FilterTerm> terms = PastedJson.HasSpacedValue(rest[..length]) ? [] : TermsOf(rest, ref length);
-        if (terms is [{ IsNegated: true }, _, ..] && !rest[..length].Contains("\": ", StringComparison.Ordinal))
-        {
-            terms.Clear();
-        }
-
-        // Before a word, a minus sign applies to one term only. Partitions are selected before any record is read.
-        if (terms is [{ IsNegated: true }, _, ..] || terms.Exists(term => term.IsPartition))
-        {
-            return false;
-        }
-
-        _terms.AddRange(terms);
-        _ofRecords.Add(new PastedJson(rest[..length].ToString(), terms));
-        rest = rest[length..];
-        return true;
-    }
-
-    /// <summary>The terms that begin within a length, which grows to their end; none if they are malformed or too many.</summary>
-    private static List<FilterTerm> TermsOf(ReadOnlySpan<char> text, ref int length)
-    {
-        List<FilterTerm> terms = [];
-        ReadOnlySpan<char> rest = text;
-        try
-        {
-            while (text.Length - rest.TrimStart().Length < length)
-            {
-                rest = rest.TrimStart();
-                terms.Add(ReadTerm(ref rest));
-            }
-        }
-        catch (FormatException)
-        {
-            return [];
-        }
-
-        length = text.Length - rest.Length;
-        return terms.Count > MaxTerms ? [] : terms;
     }
 
     private static FilterTerm ReadTerm(ref ReadOnlySpan<char> rest)

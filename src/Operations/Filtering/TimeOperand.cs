@@ -42,25 +42,6 @@ internal sealed class TimeOperand(Moment start, Int128 lengthNanos)
         return time.Nanos < start.Nanos + lengthNanos ? 0 : 1;
     }
 
-    /// <summary>Explains a comparison with this operand's text; null if the first instant alone would select the same times.</summary>
-    public string? DescribeBoundary(string field, string sign, string text)
-    {
-        string? selection = sign switch
-        {
-            ">" => "begins after the end of",
-            "<=" or "=" => "includes all of",
-            "!=" => "excludes all of",
-            _ => null,
-        };
-        if (selection is null || start.HasTime)
-        {
-            return null;
-        }
-
-        (string period, string firstDay) = lengthNanos == NanosPerDay ? ("day", text) : ("month", $"{text}-01");
-        return $"{field}{sign}{text} {selection} that {period} in UTC. To compare with its start, write {field}{sign}{firstDay}T00:00Z";
-    }
-
     /// <summary>Java's ZonedDateTime names its zone after the offset, as in +02:00[Europe/Paris].</summary>
     private static Moment? Read(string text) => Temporals.Read(text.EndsWith(']') ? text.Split('[')[0] : text);
 }

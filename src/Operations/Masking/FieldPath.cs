@@ -1,3 +1,5 @@
+using Compat.Text;
+
 namespace Compat.Operations.Masking;
 
 /// <summary>The names from the root of a payload to the current field.</summary>
@@ -14,6 +16,22 @@ internal sealed class FieldPath
 
     /// <summary>Whether the names, joined by dots, end with a rule's path. A name may itself be a path.</summary>
     public bool EndsWith(string field) => EndsWith(WithDots(field), _steps.Count - 1);
+
+    /// <summary>The end of this path, if it has a rule's last name, and each name before is the rule's or a near miss of it.</summary>
+    public string? FindNearMiss(string field)
+    {
+        int dot = field.LastIndexOf('.');
+        if (dot < 0 || !HasSuffix(_steps[^1].Name, field.AsSpan(dot + 1)))
+        {
+            return null;
+        }
+
+        string[] wanted = field.ToLowerInvariant().Split('.');
+        string[] own = [.. _steps.Where(step => !step.IsOptional).SelectMany(step => step.Name.Split('.')).TakeLast(wanted.Length)];
+        bool isNear = own.Length == wanted.Length
+            && wanted.Zip(own.Select(name => name.ToLowerInvariant())).All(pair => pair.First == pair.Second || Spelling.IsNearMiss(pair.First, pair.Second));
+        return isNear ? string.Join('.', own) : null;
+    }
 
     /// <summary>Converts a form field's name such as <c>customer[0][email]</c> to <c>customer.email</c>.</summary>
     private static string WithDots(string name)

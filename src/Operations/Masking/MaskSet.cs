@@ -18,6 +18,7 @@ public sealed class MaskSet(Pseudonyms pseudonyms)
 
     private readonly List<MaskRule> _rules = [];
     private readonly HashSet<string> _keptNames = [];
+    private readonly Dictionary<string, string> _nearPaths = [];
     private readonly List<string> _names = [];
     private readonly FieldPath _path = new();
     private readonly FieldPath _aliases = new();
@@ -131,6 +132,10 @@ public sealed class MaskSet(Pseudonyms pseudonyms)
                     rule.FoundFields.Add(field);
                     isSelected = true;
                 }
+                else if (!rule.FoundFields.Contains(field) && _path.FindNearMiss(field) is { } path)
+                {
+                    _nearPaths.TryAdd(field, path);
+                }
             }
 
             if (isSelected)
@@ -148,21 +153,31 @@ public sealed class MaskSet(Pseudonyms pseudonyms)
     }
 
     /// <summary>A field of a rule, and an unmasked name that is very probably the same; null if there is none.</summary>
-    internal (string Field, string Stored)? FindOtherSpelling(MaskRule rule)
+    internal (string Field, string Stored)? FindOtherSpelling(MaskRule rule, NamePattern? pattern)
     {
-        foreach (string field in _rules.Contains(rule) ? rule.Fields : [])
+        if (!_rules.Contains(rule))
+        {
+            return null;
+        }
+
+        foreach (string field in rule.Fields)
         {
             // Beside the field itself, a name such as its plural is another field.
             string name = field[(field.LastIndexOf('.') + 1)..].ToLowerInvariant();
             string? stored = _keptNames.FirstOrDefault(kept => Spelling.IsNearMiss(name, kept.ToLowerInvariant())
                 && (!rule.FoundFields.Contains(field) || (name.Length == field.Length && Spelling.AreAlike(name, kept))));
+            if (field.Contains('.') && !rule.FoundFields.Contains(field))
+            {
+                stored ??= _nearPaths.GetValueOrDefault(field) ?? _keptNames.FirstOrDefault(kept => Spelling.AreAlike(field.Replace('.', '_'), kept));
+            }
+
             if (stored is not null)
             {
                 return (field, stored);
             }
         }
 
-        return null;
+        return pattern?.FindNearMiss([.. _keptNames, .. Tally.Fields.Where(pattern.Matches)]);
     }
 
     internal void Leave()

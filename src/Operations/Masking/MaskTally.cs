@@ -22,8 +22,10 @@ public sealed class MaskTally
     public long UnknownFields { get; internal set; }
 
     /// <summary>The records in which this part still has the value of a masked field.</summary>
-    public long Repeats { get; internal set; }
+    public long Repeats => Repeated.Count;
 
-    /// <summary>The masked field of the first of <see cref="Repeats"/>.</summary>
-    public string? RepeatedField { get; internal set; }
+    /// <summary>The masked field of one of <see cref="Repeats"/>.</summary>
+    public string? RepeatedField => Repeated.Field;
+
+    internal RepeatedValues Repeated { get; } = new();
 }

@@ -68,9 +68,9 @@ public sealed class RecordMask
             value = Mask(Values, record.Value, record.Headers, isKey: false);
         }
 
-        CountRepeat(Headers.Tally, 0, keyStart);
-        CountRepeat(Keys.Tally, keyStart, valueStart);
-        CountRepeat(Values.Tally, valueStart, _repeats.Position);
+        _repeats.Count(0, keyStart, Headers.Tally.Repeated);
+        _repeats.Count(keyStart, valueStart, Keys.Tally.Repeated);
+        _repeats.Count(valueStart, _repeats.Position, Values.Tally.Repeated);
         _repeats.Clear();
         batch.AppendAt(record.Offset, record.Timestamp, key, value, headers.AsSpan(0, count));
     }
@@ -80,15 +80,6 @@ public sealed class RecordMask
     {
         bool isText = Utf8.IsValid(value) && !value.ContainsAnyInRange((byte)'\0', (byte)'\b');
         return !isText && value.Length is not (1 or 2 or 4 or 8 or 16);
-    }
-
-    private void CountRepeat(MaskTally tally, int start, int end)
-    {
-        if (_repeats.Find(start, end) is { } field)
-        {
-            tally.Repeats++;
-            tally.RepeatedField ??= field;
-        }
     }
 
     private bool TryMask(RecordHeaderView header, out RecordHeader masked)
@@ -108,11 +99,11 @@ public sealed class RecordMask
 
         if (JsonMask.TryApply(Headers, selection, header.Value, out byte[]? json))
         {
-            masked = new RecordHeader(masked.Key, json ?? header.Value.ToArray());
+            masked = masked with { Value = json ?? header.Value.ToArray() };
         }
         else if (!header.IsValueNull)
         {
-            masked = new RecordHeader(masked.Key, Headers.Apply(selection, header.Value).ToArray());
+            masked = masked with { Value = Headers.Apply(selection, header.Value).ToArray() };
         }
 
         Headers.Finish();

@@ -15,8 +15,11 @@ internal sealed class RepeatFinder
     private const ulong Multiplier = 0x9E3779B97F4A7C15;
     private const ulong EndOfText = 0;
 
-    private readonly Dictionary<ulong, string> _maskedFields = [];
+    private readonly Dictionary<ulong, (string Field, bool IsWord)> _maskedFields = [];
     private readonly List<ulong> _keptWords = [];
+
+    // A hash of all masked values, which tells the records of different people apart.
+    private ulong _owner;
 
     /// <summary>The position after the text that was kept so far.</summary>
     public int Position => _keptWords.Count;
@@ -25,6 +28,7 @@ internal sealed class RepeatFinder
     {
         _maskedFields.Clear();
         _keptWords.Clear();
+        _owner = 0;
 
         // Each of thousands of topics has a finder, so none keeps the memory of a large record.
         _maskedFields.TrimExcess(MaxIdleEntries);
@@ -41,13 +45,14 @@ internal sealed class RepeatFinder
             return;
         }
 
+        bool isWord = IsPlainWord(text);
         ulong phrase = 0;
         for (int i = 0; i < MaxComparedWords && TryReadWord(ref text, out ulong word); i++)
         {
             phrase = Combine(phrase, word);
         }
 
-        _maskedFields.TryAdd(phrase, field);
+        _owner += _maskedFields.TryAdd(phrase, (field, isWord)) ? phrase : 0;
     }
 
     public void AddKept(ReadOnlySpan<byte> text)
@@ -60,8 +65,8 @@ internal sealed class RepeatFinder
         _keptWords.Add(EndOfText);
     }
 
-    /// <summary>A masked field whose value is in the kept text between two positions; null if there is none.</summary>
-    public string? Find(int start, int end)
+    /// <summary>Counts the masked values that are in the kept text between two positions.</summary>
+    public void Count(int start, int end, RepeatedValues repeats)
     {
         for (int first = start; first < end && _maskedFields.Count > 0; first++)
         {
@@ -69,14 +74,29 @@ internal sealed class RepeatFinder
             for (int i = first; i < first + MaxComparedWords && _keptWords[i] != EndOfText; i++)
             {
                 phrase = Combine(phrase, _keptWords[i]);
-                if (_maskedFields.TryGetValue(phrase, out string? field))
+                if (_maskedFields.TryGetValue(phrase, out (string Field, bool IsWord) masked) && !(masked.IsWord && repeats.TryAddWord(phrase, masked.Field, _owner)))
                 {
-                    return field;
+                    repeats.AddLeak(masked.Field);
+                    return;
                 }
             }
         }
+    }
 
-        return null;
+    /// <summary>Whether a text may be a status or a category. Ids and addresses have digits or signs, and full names several capitals.</summary>
+    private static bool IsPlainWord(ReadOnlySpan<byte> text)
+    {
+        for (int i = 0; i < text.Length; i++)
+        {
+            bool isLetter = IsInWord(text[i]) && !char.IsAsciiDigit((char)text[i]);
+            bool beginsName = i > 0 && text[i - 1] == ' ' && char.IsAsciiLetterUpper((char)text[i]);
+            if (beginsName || !(isLetter || " _-"u8.Contains(text[i])))
+            {
+                return false;
+            }
+        }
+
+        return true;
     }
 
     private static bool IsDistinctive(ReadOnlySpan<byte> text)

@@ -45,9 +45,9 @@ internal sealed class MaskFile
             // Without a pattern, a rule is for all values, and for the fields that it names in keys and headers.
             bool hasPattern = (entry.Keys ?? entry.Values ?? entry.Headers) is not null;
             bool isByName = !hasPattern && !entry.Rule.SelectsAll;
-            Add(mask.Keys, entry, isByName || entry.Keys?.Invoke(topic) == true, masksWhole: hasPattern);
-            Add(mask.Values, entry, !hasPattern || entry.Values?.Invoke(topic) == true, masksWhole: true);
-            Add(mask.Headers, entry, isByName || entry.Headers?.Invoke(topic) == true, masksWhole: false);
+            Add(mask.Keys, entry, isByName || entry.Keys?.Matches(topic) == true, masksWhole: hasPattern);
+            Add(mask.Values, entry, !hasPattern || entry.Values?.Matches(topic) == true, masksWhole: true);
+            Add(mask.Headers, entry, isByName || entry.Headers?.Matches(topic) == true, masksWhole: false);
         }
 
         // The first rule could make all plain keys equal, and compaction would then keep one record.
@@ -79,19 +79,22 @@ internal sealed class MaskFile
         }
     }
 
-    /// <summary>Refuses a leak, and warns of rules that match nothing. A file of rules may serve many topics.</summary>
+    /// <summary>Refuses a leak. A rule that only matches nothing is none, because a file of rules may serve many topics.</summary>
     public void Report(SavedState state, bool hasRecords)
     {
         MaskSet[] sets = [.. _masks.Values.SelectMany(mask => (MaskSet[])[mask.Keys, mask.Values, mask.Headers])];
+        List<string> topics = state.Topics.ConvertAll(topic => topic.Name);
         foreach (Entry entry in _rules)
         {
-            if (sets.Select(set => set.FindOtherSpelling(entry.Rule)).FirstOrDefault(found => found is not null) is var (field, stored))
+            if (sets.Select(set => set.FindOtherSpelling(entry.Rule, entry.Names)).FirstOrDefault(found => found is not null) is var (field, stored))
             {
                 _context.Found(FindingKind.Unmasked, $"{entry.Node.Origin}: the rule names {field}, but records have {stored}, which stays unmasked");
             }
-            else if (ProblemOf(entry) is { } problem)
+
+            NamePattern?[] patterns = [entry.Keys, entry.Values, entry.Headers];
+            if (patterns.Select(pattern => pattern?.FindNearMiss(topics)).FirstOrDefault(found => found is not null) is var (word, meant))
             {
-                _context.Warn($"{entry.Node.Origin}: the rule {problem}");
+                _context.Found(FindingKind.Unmasked, $"{entry.Node.Origin}: the rule is for {word}, but the topic is {meant}, which it leaves unmasked");
             }
         }
 
@@ -109,9 +112,12 @@ internal sealed class MaskFile
         }
     }
 
-    /// <summary>One line for each topic that says what was masked; none without <c>--mask</c>.</summary>
-    public IEnumerable<string> Summarize(SavedState state) =>
-        _rules.Count == 0 ? [] : state.Topics.Select(topic => MaskReport.Summarize(topic.Name, _masks.GetValueOrDefault(topic.Name)));
+    /// <summary>What was masked in each topic, and which rules had nothing to mask; nothing without <c>--mask</c>.</summary>
+    public IEnumerable<string> Summarize(SavedState state) => _rules.Count == 0 ? [] :
+    [
+        .. state.Topics.Select(topic => MaskReport.Summarize(topic.Name, _masks.GetValueOrDefault(topic.Name))),
+        .. _rules.Where(entry => ProblemOf(entry) is not null).Select(entry => $"{entry.Node.Origin}: the rule {ProblemOf(entry)}."),
+    ];
 
     private static string? ProblemOf(Entry entry)
     {
@@ -130,7 +136,7 @@ internal sealed class MaskFile
         };
     }
 
-    private static Func<string, bool>? PatternOf(YamlNode? node)
+    private static NamePattern? PatternOf(YamlNode? node)
     {
         if (node is null)
         {
@@ -142,7 +148,7 @@ internal sealed class MaskFile
             throw node.Error($"{node} is not a regular expression: {error}");
         }
 
-        return text => pattern.Matches(text) ?? throw new PullException($"{node.Origin}: the pattern takes too long; simplify it");
+        return new NamePattern(node.Text, text => pattern.Matches(text) ?? throw new PullException($"{node.Origin}: the pattern takes too long; simplify it"));
     }
 
     private static string[] TextsOf(YamlNode? node) => node switch
@@ -201,15 +207,17 @@ internal sealed class MaskFile
     {
         node.Allow("type", "fields", "fieldsNamePattern", "replacement", "maskingCharsReplacement", Keys, Values, Headers);
         var defaults = new MaskRule((MaskType)node.Require("type").Choose("type", "REMOVE", "REPLACE", "MASK", "HASH"));
+        NamePattern? names = PatternOf(node.Find("fieldsNamePattern"));
         var rule = new MaskRule(defaults.Type)
         {
             Fields = Array.ConvertAll(TextsOf(node.Find("fields")), PathOf),
-            MatchesName = PatternOf(node.Find("fieldsNamePattern")),
+            MatchesName = names?.Matches,
             Replacement = node.Find("replacement")?.Text ?? defaults.Replacement,
             Characters = node.Find("maskingCharsReplacement") is { } characters ? CharactersOf(characters) : defaults.Characters,
         };
         _rules.Add(new Entry(node, rule)
         {
+            Names = names,
             Keys = PatternOf(node.Find(Keys)),
             Values = PatternOf(node.Find(Values)),
             Headers = PatternOf(node.Find(Headers)),
@@ -222,11 +230,13 @@ internal sealed class MaskFile
 
         public MaskRule Rule => rule;
 
-        public Func<string, bool>? Keys { get; init; }
+        public NamePattern? Names { get; init; }
 
-        public Func<string, bool>? Values { get; init; }
+        public NamePattern? Keys { get; init; }
 
-        public Func<string, bool>? Headers { get; init; }
+        public NamePattern? Values { get; init; }
+
+        public NamePattern? Headers { get; init; }
 
         public bool HasTopic { get; set; }
     }

@@ -25,7 +25,9 @@ internal static class MaskReport
 
             if (tally.Whole > 0)
             {
-                results.Add($"{tally.Whole} whole {part}(s)");
+                string cause = tally.Unreadable > 0 ? $", {tally.Unreadable} of them because their fields cannot be read" : "";
+                string advice = tally.Unreadable > 0 && tally != mask.Values.Tally ? " (topicValuesPattern limits a rule to values)" : "";
+                results.Add($"{tally.Whole} whole {part}(s){cause}{advice}");
             }
 
             if (tally.UnknownFields > 0)
@@ -47,13 +49,6 @@ internal static class MaskReport
             {
                 context.Found(FindingKind.Unmasked, $"{tally.Repeats} record(s) of {topic.Name} still have the value of a masked field, such as "
                     + $"{tally.RepeatedField}, elsewhere in a {part}; add a rule for that place");
-            }
-
-            if (tally.Unreadable > 0)
-            {
-                string advice = tally == mask.Values.Tally ? "" : "; topicValuesPattern limits a rule to values";
-                context.Warn(
-                    $"{tally.Unreadable} {part}(s) of {topic.Name} were masked whole, because their fields cannot be read{advice}");
             }
         }
 

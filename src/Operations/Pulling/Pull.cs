@@ -53,7 +53,7 @@ public sealed class Pull
             bool isWhole = source.Cluster.IsCopiedWhole(topic.Key);
             RecordRules? rules = isWhole
                 ? null
-                : new RecordRules(topic.Key, _options.Selection, _masks.For(topic.Key), _schemas, _context.Warn);
+                : new RecordRules(topic.Key, _options.Selection, _masks.For(topic.Key), _schemas, _context);
             copies.AddRange(topic.Select(slice => new PartitionCopy(slice, rules, _limits, spool)));
         }
 
@@ -85,7 +85,7 @@ public sealed class Pull
 
     private async Task<Source> DescribeAsync(KafkaClient client)
     {
-        if (!_context.Allowed.Contains(FindingKind.UnknownName) && _options.Selection.FindEmptyFilter() is { } empty)
+        if (_options.Selection.FindEmptyFilter() is { } empty)
         {
             _context.Found(FindingKind.UnknownName, empty);
         }

@@ -1,11 +1,12 @@
 using Compat.Operations.Filtering;
+using Compat.Operations.Findings;
 using Compat.Operations.Masking;
 using Compat.Wire.Records;
 
 namespace Compat.Operations.Pulling;
 
 /// <summary>What happens to each record of one topic: it is selected, then masked, and its schemas are noted.</summary>
-internal sealed class RecordRules(string topic, Selection selection, RecordMask? mask, PulledSchemas schemas, Action<string> warn)
+internal sealed class RecordRules(string topic, Selection selection, RecordMask? mask, PulledSchemas schemas, PullContext context)
 {
     // A record that stayed undecoded for lack of evidence would pass a filter that excludes it, such as -key.id=7.
     private readonly RecordText _text = new(schemas, topic)
@@ -24,7 +25,7 @@ internal sealed class RecordRules(string topic, Selection selection, RecordMask?
         if (matches && !_hasWarned && selection.MatchedUndecoded(record, _text))
         {
             _hasWarned = true;
-            warn($"the filter cannot exclude records of {topic} that it cannot decode, so they are copied; a schema needs --registry");
+            context.Found(FindingKind.Partial, $"the filter cannot exclude records of {topic} that it cannot decode; a schema needs --registry");
         }
 
         return matches;

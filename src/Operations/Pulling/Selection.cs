@@ -123,36 +123,6 @@ public sealed record Selection
     /// <summary>The finding of a filter without terms, as from a variable that is not set; null if there is none.</summary>
     internal string? FindEmptyFilter() => Filters.Exists(filter => !filter.HasTerms) ? "A filter is empty, so it excludes no record." : null;
 
-    /// <summary>Sentences on the filters that may have selected other records than the user meant.</summary>
-    /// <param name="hasMatch">Without a match, <see cref="Explain"/> names the missing fields.</param>
-    internal IEnumerable<string> Warnings(bool hasMatch)
-    {
-        if (FindEmptyFilter() is { } empty)
-        {
-            yield return empty;
-        }
-
-        bool isFirst = Keys.Count + Headers.Count == 0;
-        foreach (TermFacts term in Terms)
-        {
-            if (hasMatch && term.DescribeAbsence(isFirst) is { } absence)
-            {
-                yield return $"{absence} Check the spelling and case of '{term.Text}'.";
-            }
-
-            isFirst = false;
-        }
-
-        foreach (PastedJson piece in Filters.SelectMany(filter => filter.FindPastedPieces()))
-        {
-            if (piece.FirstPartialMatch is { } offset)
-            {
-                yield return $"'{piece.Explain().Text}' may match only a part of a value at offset {offset}, as 7 matches 77. "
-                    + "For an exact value, write PATH=VALUE, such as customer.id=7.";
-            }
-        }
-    }
-
     /// <inheritdoc cref="ICondition.MatchedUndecoded"/>
     internal bool MatchedUndecoded(in Record record, RecordText text)
     {

@@ -140,7 +140,8 @@ internal sealed class SourceCluster(PullContext context, KafkaClient client, Log
     }
 
     /// <summary>
-    /// Reports the slices that an open transaction ends early. A busy topic always has one, so that matters only before a named end.
+    /// Reports the slices that an open transaction ends early. A busy topic always has one, so that matters only before a named end,
+    /// or in a search.
     /// The stable end is read again, because new records also leave it behind the end.
     /// </summary>
     private async Task ReportBlockedAsync(List<Slice> slices, Selection selection)
@@ -168,7 +169,7 @@ internal sealed class SourceCluster(PullContext context, KafkaClient client, Log
 
         bool IsBlocked(Slice slice) => slice.End < slice.Saved.End && (IsCopiedWhole(slice.Partition.Topic) || selection.LastOffset >= slice.End);
 
-        bool NeedsEnd(Slice slice) => selection.HasEnd || IsCopiedWhole(slice.Partition.Topic);
+        bool NeedsEnd(Slice slice) => selection.HasEnd || selection.IsSearch || IsCopiedWhole(slice.Partition.Topic);
     }
 
     /// <summary>A partition that is not copied keeps only its end, so the pull does not depend on its leader.</summary>

@@ -56,8 +56,9 @@ internal static class SourceSettings
 
     private static void Keep(DescribeConfigsResponse.DescribeConfigsResourceResult setting, SavedTopic topic, HashSet<string> inherited)
     {
-        // Throttles name the source's nodes.
-        if (setting.IsSensitive || setting.Value is null || setting.Name.EndsWith(".throttled.replicas", StringComparison.Ordinal))
+        // Throttles name the source's nodes, and its replicas may stand in for flushes.
+        bool isOfSource = setting.Name.EndsWith(".throttled.replicas", StringComparison.Ordinal) || setting.Name is "flush.messages" or "flush.ms";
+        if (setting.IsSensitive || setting.Value is null || isOfSource)
         {
             return;
         }

@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Text;
 using System.Text.Json;
 using Compat.Client.Producing;
@@ -37,9 +36,6 @@ public sealed class CsvLineReader(Stream input, TimeText times) : RecordLineRead
     // The first name as the file has it, by which a repeated row of names is found quickly.
     private byte[] _firstName = [];
 
-    // The line of the names, until the first event has been compared with them.
-    private long? _namesLine;
-
     // Whether the names of events have a blank after each separator, so that the cells have one too.
     private bool _isPadded;
 
@@ -48,8 +44,6 @@ public sealed class CsvLineReader(Stream input, TimeText times) : RecordLineRead
 
     // Whether the current row has a sign outside quotes that could be the real separator.
     private bool _hasOtherSeparator;
-
-    private string NamesAdvice => $"If the row is data, give the names with {Options.Spell(RecordFileOptions.ColumnsName, "A,B")}.";
 
     /// <inheritdoc/>
     public override RecordLine? Read()
@@ -218,7 +212,6 @@ public sealed class CsvLineReader(Stream input, TimeText times) : RecordLineRead
         }
 
         _columns.AddRange(names);
-        _namesLine = Line;
         HashSet<string> seen = [];
         foreach (string name in _columns.Select(FinalNameOf).Where(name => name != ""))
         {
@@ -270,35 +263,19 @@ public sealed class CsvLineReader(Stream input, TimeText times) : RecordLineRead
             throw Error("The first row has several kinds of separator. Put quotes around a name that contains one.");
         }
 
-        if (LooksLikeData(name) && Options is { Items: null, Columns: null })
+        if (Options.Columns is not null || !LooksLikeData(name))
         {
-            throw Error($"The first row must name the columns, but {Quote(name)} looks like data. {NamesAdvice} "
-                + $"If it does name them, use {Options.Spell(RecordFileOptions.ItemsName, "events")}.");
+            return;
         }
+
+        string doubt = $"The first row must name the columns, but {Quote(name)} looks like data. "
+            + $"If the row is data, give the names with {Options.Spell(RecordFileOptions.ColumnsName, "A,B")}.";
+        Options.Warnings?.Found(Line, doubt, nameof(LooksLikeData));
     }
 
     /// <summary>Whether a cell is a number, a time or a JSON object.</summary>
     private static bool LooksLikeData(string cell) => cell is ['{', ..]
         || (cell.TrimStart('-') is [>= '0' and <= '9', ..] && cell.Where(char.IsLetter).All(sign => sign is 'T' or 'Z'));
-
-    /// <summary>Only a number below a name, or an option, shows that the first row is no event.</summary>
-    private void WarnOfUncertainNames(long line)
-    {
-        if (Options.Columns is null && Array.Exists(_names, LooksLikeData))
-        {
-            Options.Warnings?.Add(line, $"The first row is taken as the column names: {ListedNames()}. {NamesAdvice}");
-            return;
-        }
-
-        bool isConfirmed = Options is not { Items: null, KeyField: null, Columns: null, Renamed: null };
-        if (isConfirmed || _cells.Exists(cell => LooksLikeData(Encoding.UTF8.GetString(cell ?? []).TrimStart('-', '+', '.'))))
-        {
-            return;
-        }
-
-        Options.Warnings?.Add(line, $"The first row is taken as the column names: {ListedNames()}. {NamesAdvice} "
-            + $"Otherwise {Options.Spell(RecordFileOptions.ItemsName, "events")} turns off this warning.");
-    }
 
     /// <summary>Completes the columns with what the first data row shows.</summary>
     private void ReadLayout()
@@ -366,12 +343,6 @@ public sealed class CsvLineReader(Stream input, TimeText times) : RecordLineRead
             throw Error("The row repeats the names of the columns. Remove it.");
         }
 
-        if (_namesLine is { } namesLine)
-        {
-            _namesLine = null;
-            WarnOfUncertainNames(namesLine);
-        }
-
         var row = new CsvRow(_names, [.. _cells]) { Separator = (char)_separator };
         var record = new RecordLine { Line = Line, IsEvent = true, Value = { IsGiven = true, IsRow = true, Row = row, Separator = row.Separator } };
         if (_keyColumn >= 0)
@@ -392,10 +363,9 @@ public sealed class CsvLineReader(Stream input, TimeText times) : RecordLineRead
             Topic = Text("topic"),
             Partition = Text("partition") is { } partition ? ParsePartition(partition) : null,
             Timestamp = Text("timestamp") is { } timestamp ? ParseTimestamp(timestamp) : null,
-            HasOffset = Cell("offset") is not null,
-            Offset = long.TryParse(Text("offset"), CultureInfo.InvariantCulture, out long offset) ? offset : null,
-            Ignored = Array.Find(["offset", CsvRow.IndexColumn], column => Cell(column) is not null),
+            Ignored = CsvRow.IsRowLabel(Cell(CsvRow.IndexColumn)) ? null : CsvRow.IndexColumn,
         };
+        record.SetOffset(Cell("offset"));
         record.SetState(Text("state"));
         record.Key.Decoded = Unguarded("key_decoded");
         record.Value.Decoded = Unguarded("value_decoded");

@@ -16,6 +16,9 @@ internal sealed record CsvRow(string[] Columns, byte[]?[] Cells)
     /// <summary>The file's separator, which hints at how it writes numbers.</summary>
     public char Separator { get; init; } = ',';
 
+    /// <summary>Whether a cell of the <see cref="IndexColumn"/> only numbers its row, so that nothing is lost without it.</summary>
+    public static bool IsRowLabel(ReadOnlySpan<byte> cell) => !cell.ContainsAnyExceptInRange((byte)'0', (byte)'9');
+
     /// <summary>A name without its letter case and punctuation, so that <c>Order ID</c> matches <c>order_id</c>.</summary>
     public static string LooseName(string name) => string.Concat(name.ToUpperInvariant().Where(char.IsLetterOrDigit));
 

@@ -51,7 +51,6 @@ internal ref struct JsonLineParser(RecordLineReader source, ReadOnlySpan<byte> t
             {
                 case "key" or "value" or "payload":
                     part.IsJson = _json.TokenType is JsonTokenType.Number or JsonTokenType.True or JsonTokenType.False;
-                    part.IsObject = _json.TokenType == JsonTokenType.StartObject;
                     Give(part, ReadBytes(), name);
                     break;
                 case "key_base64" or "keyBase64" or "value_base64" or "valueBase64":
@@ -101,16 +100,12 @@ internal ref struct JsonLineParser(RecordLineReader source, ReadOnlySpan<byte> t
                 case "keyLogical" or "valueLogical" or "keyWindow":
                     _json.Skip();
                     break;
-                case "offset" or "broker" or "tstype":
+                case "offset":
+                    record.SetOffset(ReadRaw().Trim((byte)'"'));
+                    break;
+                case "broker" or "tstype":
                 case var _ when CsvRow.LooseName(name) is "TIMESTAMPTYPE" or "LEADEREPOCH" or "KEYSIZE" or "VALUESIZE":
-                    // A dropped offset is only a warning, so it must not hide another member.
-                    record.Ignored = name == "offset" ? record.Ignored ?? name : name;
-                    record.HasOffset |= name == "offset";
-                    if (name == "offset" && _json.TokenType == JsonTokenType.Number && _json.TryGetInt64(out long offset))
-                    {
-                        record.Offset = offset;
-                    }
-
+                    record.Ignored = name;
                     _json.Skip();
                     break;
                 default:
@@ -172,13 +167,13 @@ internal ref struct JsonLineParser(RecordLineReader source, ReadOnlySpan<byte> t
             _json.Read();
         }
 
-        string? name = _json.TokenType == JsonTokenType.String ? Encoding.UTF8.GetString(ReadString().Span) : null;
+        ReadOnlyMemory<byte>? name = _json.TokenType == JsonTokenType.String || (hasBrackets && _json.TokenType == JsonTokenType.StartObject) ? ReadBytes() : null;
         if (name is null || !NextItem())
         {
             throw source.Error(HeaderForms);
         }
 
-        var header = new RecordHeader(name, ReadBytes());
+        var header = RecordHeader.Of(name.Value.Span, ReadBytes());
         if (hasBrackets && NextItem())
         {
             throw source.Error(HeaderForms);
@@ -192,16 +187,16 @@ internal ref struct JsonLineParser(RecordLineReader source, ReadOnlySpan<byte> t
 
     private RecordHeader ReadHeaderObject()
     {
-        string? name = null;
+        ReadOnlyMemory<byte>? name = null;
         ReadOnlyMemory<byte>? value = null;
         bool isOfGo = false;
         while (NextMember() is { } written)
         {
             string member = written.ToLowerInvariant();
-            if (member is "key" or "name")
+            if (member is "key" or "name" or "keybase64")
             {
                 isOfGo = written == "Key";
-                name = ReadScalar(member);
+                name = member == "keybase64" ? ReadBase64() : ReadBytes();
             }
             else
             {
@@ -214,7 +209,7 @@ internal ref struct JsonLineParser(RecordLineReader source, ReadOnlySpan<byte> t
             }
         }
 
-        var header = new RecordHeader(name ?? throw source.Error(HeaderForms), value);
+        var header = RecordHeader.Of((name ?? throw source.Error(HeaderForms)).Span, value);
         return isOfGo ? DecodeGoHeader(header) : header;
     }
 

@@ -1,6 +1,5 @@
 using System.Buffers;
 using System.Text.Unicode;
-using Compat.Operations.Findings;
 using Compat.Wire.Records;
 
 namespace Compat.Operations.Records;
@@ -12,7 +11,7 @@ public static class LostBytes
     private static readonly SearchValues<byte> BinaryBytes =
         SearchValues.Create([.. Enumerable.Range(0, ' ').Except([0x09, 0x0A, 0x0C, 0x0D, 0x1B]).Select(code => (byte)code)]);
 
-    /// <summary>Reports the parts of a record that have the trace. In text it is only a warning, because real text can have that character.</summary>
+    /// <summary>Reports the binary parts of a record that have the trace. Real text can have that character.</summary>
     /// <exception cref="LineException">Binary data has it.</exception>
     public static void Check(RecordLine record, WriteWarnings warnings, string advice)
     {
@@ -26,20 +25,12 @@ public static class LostBytes
         void CheckPart(ReadOnlyMemory<byte>? part, string name, string? header)
         {
             // Intact binary data can have these three bytes by chance.
-            if (part is not { } bytes || bytes.Span.IndexOf("\uFFFD"u8) < 0 || !Utf8.IsValid(bytes.Span))
+            if (part is { } bytes && bytes.Span.IndexOf("\uFFFD"u8) >= 0 && Utf8.IsValid(bytes.Span) && IsBinary(bytes.Span))
             {
-                return;
+                string text = $"The {name}{(header is null ? "" : $" {RecordLineReader.Quote(header)}")} has the character U+FFFD. "
+                    + $"It seems to be binary data that lost bytes as text. {advice}";
+                warnings.Found(record.Line, text, nameof(LostBytes));
             }
-
-            string text = $"The {name}{(header is null ? "" : $" {RecordLineReader.Quote(header)}")} has the character U+FFFD. "
-                + $"It seems to be binary data that lost bytes as text. {advice}";
-            if (IsBinary(bytes.Span))
-            {
-                warnings.Found(record.Line, FindingKind.AlteredData, text, cause: nameof(LostBytes));
-                return;
-            }
-
-            warnings.Add(record.Line, nameof(LostBytes), text);
         }
     }
 

@@ -1,138 +1,108 @@
 using System.Buffers.Text;
-using Compat.Schemas.Avro;
-using Compat.Text.Times;
+using System.IO.Hashing;
+using System.Text;
+using System.Text.RegularExpressions;
 
 namespace Compat.Operations.Records;
 
-/// <summary>Finds the records of one file that are well-formed but probably not what their author meant.</summary>
-internal sealed class RecordDoubts(RecordFileOptions options)
+/// <summary>Finds the records of one file that are well-formed, but would lose content or change their order.</summary>
+internal sealed partial class RecordDoubts(RecordFileOptions options, WriteWarnings warnings)
 {
-    private const int MaxPartitions = 10_000;
+    private const int MaxPlaces = 10_000;
+    private const string HasValues = "values";
 
-    private readonly Dictionary<(string? Topic, int Partition), long> _lastOffsets = [];
-    private bool _hasWarnedOfOrder;
-    private bool _hasRecords;
-    private bool _hasWarnedOfPlace;
-    private bool _hasWarnedOfDropped;
-    private bool _hasWarnedOfKey;
-    private bool _hasWarnedOfUnit;
-    private bool _hasWarnedOfMeasurement;
-    private bool _hasWarnedOfTombstone;
+    private readonly Dictionary<(string? Topic, int? Partition, ulong Key), long> _lastOffsets = [];
 
-    private string Choices => $"If the file has events, use {options.Spell(RecordFileOptions.ItemsName, "events")}. "
+    private string Choices => field ??= $"If the file has events, use {options.Spell(RecordFileOptions.ItemsName, "events")}. "
         + $"Otherwise use {options.Spell(RecordFileOptions.ItemsName, "records")}.";
 
-    /// <exception cref="LineException">The record would lose all its content.</exception>
+    /// <exception cref="LineException">The record is refused.</exception>
     public void Check(RecordLine record)
     {
-        _hasRecords = true;
-        if (!_hasWarnedOfKey && record is { KeyField: { } field, Key.Bytes: null or { IsEmpty: true } })
+        if (record.IsEvent)
         {
-            _hasWarnedOfKey = true;
-            string result = record.Key.Bytes is null ? "no key" : "an empty key";
-            options.Warnings?.Add(record.Line, $"The key field {RecordLineReader.Quote(field)} is empty, so the record has {result}.");
+            CheckPrintedKey(record, warnings);
+            return;
         }
 
-        if (record.IsEvent || record.IsVoid)
+        if (record.IsVoid)
         {
             return;
         }
 
-        if (!_hasWarnedOfUnit && record.Timestamp is { } timestamp && WrongUnitOf(timestamp) is { } warning)
-        {
-            _hasWarnedOfUnit = true;
-            options.Warnings?.Add(record.Line, warning);
-        }
-
-        if (options.Warnings is { } warnings)
-        {
-            LostBytes.Check(record, warnings, "compat pull copies a topic exactly, and so does an export with base 64.");
-        }
-
+        LostBytes.Check(record, warnings, "compat pull copies a topic exactly, and so does an export with base 64.");
         CheckOrder(record);
-        bool hasContent = record.Key.IsGiven || record.Value.IsGiven;
-        bool isExported = record is { Partition: not null, HasOffset: true };
-        if (hasContent && options.Items is null && !isExported && record.Ignored is { } ignored)
+        if (options.Items is null && record is not { Partition: not null, Offset: not null })
         {
-            ReportDropped(record.Line, ignored);
+            CheckIsNoEvent(record);
         }
+    }
 
-        if (!_hasWarnedOfTombstone && options.Items is null && !isExported && record is { Key.IsGiven: true, Value.IsGiven: false })
+    /// <summary>A line of a key and a value may begin with what a consumer has printed before the key.</summary>
+    public static void CheckPrintedKey(RecordLine record, WriteWarnings warnings)
+    {
+        if (record is { KeyField: null, Key.Bytes.Span: [_, ..] key } && key.IndexOfAny(":_\tT"u8) >= 0
+            && Encoding.UTF8.GetString(key) is var text && ConsumerLabel().IsMatch(text))
         {
-            _hasWarnedOfTombstone = true;
-            options.Warnings?.Add(record.Line, $"The record has a key but no value, so it is a tombstone. {Choices}");
+            warnings.Found(record.Line, $"The key {RecordLineReader.Quote(text)} is a label that a consumer has printed. "
+                + "Print only keys and values, or use compat read --output json.", nameof(ConsumerLabel));
         }
+    }
 
-        if (options.Items is not null || record is not { Key.IsGiven: false, Topic: null, Partition: null, Headers: null })
-        {
-            return;
-        }
+    [GeneratedRegex(@"\A((CreateTime|LogAppendTime)(:-?\d+)?|(Partition|Offset|Delivery|Epoch):(\d+|NOT_PRESENT)|NO_TIMESTAMP|NO_HEADERS|\S+Z\t\S+)(\t|\z)")]
+    private static partial Regex ConsumerLabel();
 
-        if (!record.Value.IsGiven)
+    private static bool IsNumber(ReadOnlySpan<byte> text) => Utf8Parser.TryParse(text, out double _, out int used) && used == text.Length;
+
+    /// <summary>Only the names have said that the file has records, and events can have the same ones.</summary>
+    private void CheckIsNoEvent(RecordLine record)
+    {
+        bool hasAddress = record is not { Key.IsGiven: false, Topic: null, Partition: null, Headers: null };
+        if (!hasAddress && !record.Value.IsGiven)
         {
             throw new LineException(record.Line, $"The record has neither a key nor a value. {Choices}");
         }
 
-        if (!_hasWarnedOfMeasurement && record is { Timestamp: not null, Value.Bytes: { } value } && IsNumber(value.Span))
+        string? dropped = record.Ignored ?? (record.Offset is not null && !hasAddress ? "offset" : null);
+        if (dropped is not null && (record.Key.IsGiven || record.Value.IsGiven))
         {
-            _hasWarnedOfMeasurement = true;
-            options.Warnings?.Add(record.Line, $"The time becomes the record's timestamp, and its value is only the number. {Choices}");
-        }
-    }
-
-    /// <summary>Ends the file.</summary>
-    public void Complete()
-    {
-        if (!_hasRecords)
-        {
-            options.Warnings?.Add(1, "The file has no records.");
-        }
-    }
-
-    private void ReportDropped(long line, string member)
-    {
-        // An export may have offsets without partitions, and the first column of a data frame only numbers the rows.
-        bool isPlace = member is "offset" or CsvRow.IndexColumn;
-        if (isPlace ? _hasWarnedOfPlace : _hasWarnedOfDropped)
-        {
-            return;
+            warnings.Found(record.Line, $"The file is read as records, so {RecordLineReader.Quote(dropped)} is dropped. {Choices}");
         }
 
-        _hasWarnedOfPlace |= isPlace;
-        _hasWarnedOfDropped |= !isPlace;
-        string text = $"The file is read as records, so {RecordLineReader.Quote(member)} is dropped. {Choices}";
-        options.Warnings?.AddAlteration(line, text, isCertain: !isPlace);
+        if (!hasAddress && record is { Timestamp: not null, Value.Bytes: { } value } && IsNumber(value.Span))
+        {
+            warnings.Found(record.Line, $"The time becomes the record's timestamp, and its value is only the number. {Choices}");
+        }
+
+        if (record.Value.IsGiven)
+        {
+            warnings.Settle(HasValues);
+        }
+        else if (record.Key.IsGiven)
+        {
+            warnings.Doubt(HasValues, record.Line, $"No record has a value, so each is a tombstone. {Choices}");
+        }
     }
 
     private void CheckOrder(RecordLine record)
     {
-        if (_hasWarnedOfOrder || record is not { Partition: { } partition, Offset: { } offset })
+        if (record.Offset is not { } offset || record is { Partition: null, Key.IsNull: true })
         {
             return;
         }
 
-        bool isKnown = _lastOffsets.TryGetValue((record.Topic, partition), out long last);
+        // An export without partitions may mix several, so only the offsets of one key are comparable.
+        (string?, int?, ulong) place = (record.Topic, record.Partition, record.Partition is null ? XxHash3.HashToUInt64(record.Key.Bytes!.Value.Span) : 0);
+        bool isKnown = _lastOffsets.TryGetValue(place, out long last);
         if (isKnown && offset < last)
         {
-            _hasWarnedOfOrder = true;
-            options.Warnings?.Add(record.Line, $"Offset {offset} follows offset {last} of partition {partition}. Records are sent in the "
-                + "file's order, so a key's older value can replace its newest. Export them oldest first.");
+            warnings.Found(record.Line, $"Offset {offset} follows offset {last}. Records are sent in the "
+                + "file's order, so a key's older value can replace its newest. Export them oldest first.", nameof(CheckOrder));
         }
 
-        if (isKnown || _lastOffsets.Count < MaxPartitions)
+        if (isKnown || _lastOffsets.Count < MaxPlaces)
         {
-            _lastOffsets[(record.Topic, partition)] = offset;
+            _lastOffsets[place] = offset;
         }
     }
-
-    private string? WrongUnitOf(long ms) => ms switch
-    {
-        _ when options.Format == RecordFormat.Csv && AvroDoubts.IsSpreadsheetDate(ms) =>
-            $"The column \"timestamp\" counts milliseconds, so {ms} is in 1970. If it is a spreadsheet's date, save it as ISO 8601.",
-        _ when AvroDoubts.IsDateInDigits(ms) =>
-            $"The timestamp counts milliseconds, so {ms} is in {DateTimeOffset.FromUnixTimeMilliseconds(ms).Year}. If it is a date, write it as 2026-01-31.",
-        _ => TimeText.WrongUnitOf(ms),
-    };
-
-    private static bool IsNumber(ReadOnlySpan<byte> text) => Utf8Parser.TryParse(text, out double _, out int used) && used == text.Length;
 }

@@ -53,7 +53,8 @@ public static class RecordFiles
     /// <exception cref="LineException">A record is malformed, or the file can be read in several ways.</exception>
     public static IEnumerable<RecordLine> Read(Stream input, RecordFileOptions options, TimeText times)
     {
-        var doubts = new RecordDoubts(options);
+        var doubts = new RecordDoubts(options, options.Warnings ?? WriteWarnings.Silent());
+        bool isEmpty = true;
         foreach (RecordLine record in options.Format == RecordFormat.Whole ? [ReadWhole(input)] : ReadText(input, options, times))
         {
             if (options.KeyField is { } field && record.KeyField is null)
@@ -62,10 +63,14 @@ public static class RecordFiles
             }
 
             doubts.Check(record);
+            isEmpty = false;
             yield return record;
         }
 
-        doubts.Complete();
+        if (isEmpty)
+        {
+            options.Warnings?.Warn(1, "The file has no records.");
+        }
     }
 
     private static IEnumerable<RecordLine> ReadText(Stream input, RecordFileOptions options, TimeText times)

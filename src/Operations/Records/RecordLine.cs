@@ -1,4 +1,4 @@
-using System.Text;
+using System.Globalization;
 using Compat.Client.Producing;
 using Compat.Operations.Findings;
 using Compat.Schemas.Serdes;
@@ -42,11 +42,8 @@ public sealed class RecordLine
     /// <summary>A member or column that has data which only an export may lose.</summary>
     internal string? Ignored { get; set; }
 
-    /// <summary>Whether it names an offset, as an export does.</summary>
-    internal bool HasOffset { get; set; }
-
-    /// <summary>That offset, if it is a number.</summary>
-    internal long? Offset { get; set; }
+    /// <summary>The offset that it had, as an export names it.</summary>
+    internal long? Offset { get; private set; }
 
     /// <summary>The field or column that the key was taken from.</summary>
     internal string? KeyField { get; set; }
@@ -62,7 +59,7 @@ public sealed class RecordLine
         long size = 3 + Field(Key.Bytes?.Length) + Field(Value.Bytes?.Length) + Varint(Headers?.Length ?? 0);
         foreach (RecordHeader header in Headers ?? [])
         {
-            size += Field(Encoding.UTF8.GetByteCount(header.Key)) + Field(header.Value?.Length);
+            size += Field(header.KeySize) + Field(header.Value?.Length);
         }
 
         return RecordBatch.HeaderSize + Varint(size) + size;
@@ -88,6 +85,19 @@ public sealed class RecordLine
         if (state is not null)
         {
             Ignored = "state";
+        }
+    }
+
+    /// <summary>Takes the offset of an exported record. Any other text is the data of an event.</summary>
+    internal void SetOffset(ReadOnlySpan<byte> text)
+    {
+        if (long.TryParse(text, CultureInfo.InvariantCulture, out long offset) && offset >= -1)
+        {
+            Offset = offset;
+        }
+        else if (!text.IsEmpty && !text.SequenceEqual("null"u8))
+        {
+            Ignored = "offset";
         }
     }
 
@@ -129,9 +139,6 @@ public sealed class LinePart
 
     /// <summary>How the bytes, which are then text, are to be encoded.</summary>
     public PayloadFormat Format { get; set; }
-
-    /// <summary>Whether a file has written it as a JSON object, and not as a string with such text.</summary>
-    internal bool IsObject { get; set; }
 
     /// <summary>Whether the bytes are known to be JSON, and not a string without its quotes.</summary>
     public bool IsJson { get; set; }

@@ -66,8 +66,7 @@ public abstract class RecordLineWriter
         ReadOnlySpan<byte> before = "[["u8;
         foreach (RecordHeaderView header in headers)
         {
-            output.Write(before);
-            WriteJsonString(output, Utf8.IsValid(header.Key) ? header.Key : Encoding.UTF8.GetBytes(Encoding.UTF8.GetString(header.Key)));
+            WriteJsonBytes(output, before, header.Key, isNull: false);
             WriteJsonBytes(output, ","u8, header.Value, header.IsValueNull);
             before = "],["u8;
         }

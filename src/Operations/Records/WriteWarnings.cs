@@ -2,8 +2,11 @@ using Compat.Operations.Findings;
 
 namespace Compat.Operations.Records;
 
-/// <summary>Refuses the findings of a write, and passes on the first warning of each cause, for up to 100 causes.</summary>
-/// <param name="report">Receives the line and the text.</param>
+/// <summary>
+/// The verdict on one input. A finding refuses it, unless the user allows that. A doubt becomes a finding unless another record
+/// settles it, so the order of the records decides nothing.
+/// </summary>
+/// <param name="report">Receives the line and the text of the first warning of each cause, for up to 100 causes.</param>
 /// <param name="spell">Writes an option with a value as the user would give it.</param>
 public sealed class WriteWarnings(Action<long, string> report, Func<string, string, string> spell)
 {
@@ -11,10 +14,12 @@ public sealed class WriteWarnings(Action<long, string> report, Func<string, stri
 
     private readonly HashSet<string> _causes = [];
 
-    // The kinds of decision bound it.
+    // The kinds of decision and the columns bound these three.
     private readonly HashSet<string> _notes = [];
+    private readonly HashSet<string> _settled = [];
+    private readonly Dictionary<string, LineException> _doubts = [];
 
-    /// <summary>Receives each inference once. An inference is expected behaviour, so it is no warning.</summary>
+    /// <summary>Receives each decision that no option has made, once.</summary>
     public Action<string>? Inform { get; init; }
 
     /// <summary>The findings that are only warnings.</summary>
@@ -23,23 +28,21 @@ public sealed class WriteWarnings(Action<long, string> report, Func<string, stri
     /// <summary>If it is set, it decides about each finding.</summary>
     public Action<FindingKind, string>? OnFinding { get; init; }
 
-    /// <summary>Discards all warnings and findings.</summary>
+    internal bool HasDoubts => _doubts.Count > 0;
+
+    /// <summary>For a pass over an input that was checked before.</summary>
     public static WriteWarnings Silent() => new((_, _) => { }, (name, value) => $"{name}={value}") { Allowed = AllowedFindings.All };
 
-    /// <summary>Adds a warning whose text is its cause.</summary>
-    public void Add(long line, string text) => Add(line, text, text);
-
-    internal void Add(long line, string cause, string text)
+    internal void Warn(long line, string text, string? cause = null)
     {
-        if (_causes.Count <= MaxCauses && _causes.Add(cause))
+        if (_causes.Count <= MaxCauses && _causes.Add(cause ?? text))
         {
             report(line, _causes.Count > MaxCauses ? $"There are more than {MaxCauses} warnings. The others are not shown." : text);
         }
     }
 
-    /// <summary>Reports a finding.</summary>
-    /// <exception cref="LineException">The user does not allow it.</exception>
-    internal void Found(long line, FindingKind kind, string text, string? cause = null)
+    /// <exception cref="LineException">The user does not allow the finding.</exception>
+    internal void Found(long line, string text, string? cause = null, FindingKind kind = FindingKind.AlteredData)
     {
         if (OnFinding is not null)
         {
@@ -47,7 +50,7 @@ public sealed class WriteWarnings(Action<long, string> report, Func<string, stri
         }
         else if (Allowed.Contains(kind))
         {
-            Add(line, cause ?? text, text);
+            Warn(line, text, cause);
         }
         else
         {
@@ -55,16 +58,35 @@ public sealed class WriteWarnings(Action<long, string> report, Func<string, stri
         }
     }
 
-    /// <summary>Reports that a record may not have the content of its input. A guess is only a warning.</summary>
-    internal void AddAlteration(long line, string text, bool isCertain)
+    /// <summary>Notes the first record that has two readings. With <paramref name="isError"/>, nobody can allow it.</summary>
+    internal void Doubt(string question, long line, string text, bool isError = false)
     {
-        if (isCertain)
+        if (!_settled.Contains(question) && !_doubts.ContainsKey(question))
         {
-            Found(line, FindingKind.AlteredData, text);
+            _doubts[question] = new LineException(line, text) { Finding = isError ? null : FindingKind.AlteredData };
+        }
+    }
+
+    /// <summary>Notes a record that answers a question for the whole input.</summary>
+    internal void Settle(string question)
+    {
+        _settled.Add(question);
+        _doubts.Remove(question);
+    }
+
+    /// <exception cref="LineException">A doubt remains, and the user does not allow it.</exception>
+    internal void DecideDoubts()
+    {
+        if (!HasDoubts)
+        {
             return;
         }
 
-        Add(line, text);
+        foreach ((string question, LineException doubt) in _doubts.OrderBy(each => each.Value.Line).ToList())
+        {
+            Settle(question);
+            Found(doubt.Line, doubt.Finding is null ? throw doubt : doubt.Reason);
+        }
     }
 
     internal void Note(string text)

@@ -3,7 +3,7 @@ using Compat.Operations.Sending;
 namespace Compat.Operations.Redrive;
 
 /// <summary>Reads records as the dead letters that a run's options ask for, and counts those that the options do not fit.</summary>
-internal sealed class LetterParser(RedriveOptions options, RecordWarnings warnings)
+internal sealed class LetterParser(RedriveOptions options, EnvelopeReader envelope, RecordWarnings warnings)
 {
     private readonly SortedSet<string> _otherFormats = new(StringComparer.Ordinal);
     private long _withoutSource;
@@ -85,7 +85,7 @@ internal sealed class LetterParser(RedriveOptions options, RecordWarnings warnin
     {
         if (options.Envelope.TopicFrom is not null)
         {
-            return DeadLetter.WithoutSource(partition, record) with { FirstTopic = options.Envelope.TopicOf(record) };
+            return DeadLetter.WithoutSource(partition, record) with { FirstTopic = envelope.TopicOf(record).Topic };
         }
 
         return options.Headers?.Read(partition, record) ?? DeadLetter.TryRead(partition, record) ?? DeadLetter.WithoutSource(partition, record);

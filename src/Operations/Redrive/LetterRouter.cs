@@ -17,13 +17,16 @@ internal sealed record Route(StoredRecord? Record, TopicPartition Destination, s
 }
 
 /// <summary>Decides what is sent for each dead letter of a run, and where.</summary>
-internal sealed class LetterRouter(KafkaClient client, RedriveOptions options, RecordWarnings warnings, CancellationToken cancellation)
+internal sealed class LetterRouter(KafkaClient client, RedriveOptions options, EnvelopeReader envelope, RecordWarnings warnings, CancellationToken cancellation)
 {
     /// <summary>Follows each advice to use <c>--to</c>.</summary>
     public const string MixesTopics = "but mixes the records of different source topics";
 
     /// <summary>Headers can name any number of topics. The cache is cleared at this size.</summary>
     private const int MaxTopics = 10_000;
+
+    /// <summary>The keys of one topic can take 70 MB.</summary>
+    private const int MaxPlacements = 16;
 
     private const int MaxShownName = 300;
     private const string CopiesAdvice = "--copies sends the dead letter instead, which may lack data";
@@ -32,6 +35,7 @@ internal sealed class LetterRouter(KafkaClient client, RedriveOptions options, R
     private readonly Dictionary<string, FoundTopic> _topics = [];
     private readonly Dictionary<string, DestinationSettings> _settings = [];
     private readonly Dictionary<string, bool> _needsSchemaIds = [];
+    private readonly Dictionary<string, KeyPlacement> _placements = [];
 
     /// <summary>Spring serializes a record again for its dead letter, which can lose fields and change bytes.</summary>
     private bool NeedsOriginal => options.Headers == LetterFormat.Spring && !options.SendsCopies;
@@ -41,9 +45,9 @@ internal sealed class LetterRouter(KafkaClient client, RedriveOptions options, R
 
     public async Task<Route> RouteAsync(DeadLetter letter)
     {
-        if (!letter.HasTopic && options is { To: null, Envelope.TopicFrom: { } place })
+        if (!letter.HasTopic && options is { To: null, Envelope.TopicFrom: not null })
         {
-            return Route.Stays($"the dead letter has no topic's name in {place}");
+            return Route.Stays(envelope.TopicOf(letter.Record).Problem!);
         }
 
         if (!letter.HasTopic && (options.To is null || NeedsOriginal))
@@ -76,9 +80,8 @@ internal sealed class LetterRouter(KafkaClient client, RedriveOptions options, R
         }
 
         warnings.NoteHeaders(record);
-        int partitions = (await FindAsync(topic)).Partitions;
-        var destination = new TopicPartition(topic, PartitionOf(letter, record, partitions));
-        return new Route(record.WithoutHeaders(options.DroppedHeaders), destination, Problem: null);
+        (int partition, string? doubt) = KeepsPartition(letter) ? (letter.Source.Partition, null) : await PlaceAsync(topic, letter, record);
+        return doubt is null ? new Route(record.WithoutHeaders(options.DroppedHeaders), new TopicPartition(topic, partition), Problem: null) : Route.Stays(doubt);
     }
 
     /// <summary>The settings of an existing topic.</summary>
@@ -96,22 +99,30 @@ internal sealed class LetterRouter(KafkaClient client, RedriveOptions options, R
     /// <summary>A retry topic may have other partitions than the first topic.</summary>
     private bool KeepsPartition(DeadLetter letter) => options.To is null && letter.FirstTopic is null;
 
-    private int PartitionOf(DeadLetter letter, StoredRecord record, int partitions)
+    private async ValueTask<(int Partition, string? Doubt)> PlaceAsync(string topic, DeadLetter letter, StoredRecord record)
     {
-        if (KeepsPartition(letter))
-        {
-            return letter.Source.Partition;
-        }
-
-        if (record.Key is not null && partitions > 1)
-        {
-            warnings.NotePartitioner();
-        }
-
         // Without a key, the place decides. A run then does what its preview showed, and the letters of one record stay together.
-        long place = letter.HasSource ? letter.SourceOffset : letter.Offset;
-        return (options.Partitioner ?? options.DefaultPartitioner).PartitionOf(ProducerRecord.BytesOf(record.Key), partitions)
-            ?? (int)(place % partitions);
+        int partitions = (await FindAsync(topic)).Partitions;
+        int byPlace = (int)((letter.HasSource ? letter.SourceOffset : letter.Offset) % partitions);
+        if (record.Key is not { } key || partitions == 1)
+        {
+            return (byPlace, null);
+        }
+
+        if (!_placements.TryGetValue(topic, out KeyPlacement? keys))
+        {
+            if (_placements.Count == MaxPlacements)
+            {
+                _placements.Remove(_placements.Keys.First());
+            }
+
+            keys = new KeyPlacement(options.Partitioner, options.DefaultPartitioner);
+            await keys.SearchAsync(client, topic, isCompacted: false, cancellation);
+            _placements[topic] = keys;
+        }
+
+        string? doubt = keys.FindDoubt(key, isTombstone: false, (name, value) => $"--{name} {value}");
+        return (keys.HolderOf(key) ?? keys.Partitioner.PartitionOf(key, partitions) ?? byPlace, doubt?.TrimEnd('.'));
     }
 
     private static bool HasOnlySchemaIds(StoredSample sample)
@@ -194,7 +205,7 @@ internal sealed class LetterRouter(KafkaClient client, RedriveOptions options, R
     {
         if (options.Envelope.IsUsed)
         {
-            return options.Envelope.Open(letter.Record);
+            return envelope.Open(letter.Record);
         }
 
         if (NeedsOriginal)

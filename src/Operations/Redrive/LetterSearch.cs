@@ -36,9 +36,9 @@ public sealed class LetterSearch(Selection selection, RecordText text)
             yield return "Some dead letters have neither key nor value. The search saw only their headers, and not their originals.";
         }
 
-        foreach (string warning in selection.Warnings(_hasMatched))
+        if (selection.FindEmptyFilter() is { } empty)
         {
-            yield return warning;
+            yield return empty;
         }
 
         if (!_hasMatched)

@@ -9,7 +9,6 @@ internal sealed class RecordWarnings(RedriveOptions options, TimeProvider time)
 
     // Two are enough for the warning.
     private readonly SortedSet<string> _mixedTopics = new(StringComparer.Ordinal);
-    private bool _usesPartitioner;
     private bool _keepsMessageId;
     private long _records;
     private long _empty;
@@ -24,9 +23,6 @@ internal sealed class RecordWarnings(RedriveOptions options, TimeProvider time)
             _unseenHeaders.RemoveAll(record.HasHeader);
         }
     }
-
-    /// <summary>Notes that a key has chosen among several partitions.</summary>
-    public void NotePartitioner() => _usesPartitioner = true;
 
     /// <summary>Takes a dead letter, and its record as it is sent.</summary>
     public void NoteChosen(DeadLetter letter, StoredRecord record, bool wasSentBefore)
@@ -68,11 +64,6 @@ internal sealed class RecordWarnings(RedriveOptions options, TimeProvider time)
         if (_expired > 0)
         {
             yield return DescribeExpired();
-        }
-
-        if (_usesPartitioner && options.Partitioner is null)
-        {
-            yield return options.DefaultPartitioner.DescribeAsAssumed("--partitioner");
         }
 
         foreach (string name in _unseenHeaders)

@@ -18,7 +18,7 @@ public sealed record RedriveOptions
     /// <summary>Where a team's own dead letters have their original.</summary>
     public LetterEnvelope Envelope { get; init; } = new();
 
-    /// <summary>How a key chooses its partition in <see cref="To"/>; by default as in Java clients, except for Wolverine.</summary>
+    /// <summary>How a new key chooses its partition in <see cref="To"/>; by default as the stored keys did.</summary>
     public KeyPartitioner? Partitioner { get; init; }
 
     /// <summary>Whether Spring's dead letters are sent instead of their originals.</summary>

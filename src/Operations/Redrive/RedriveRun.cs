@@ -60,8 +60,9 @@ public sealed class RedriveRun
         _options = options;
         _reader = new RecordSource(client, cancellation) { Search = options.Search };
         _recordWarnings = new RecordWarnings(options, client.Time);
-        _parser = new LetterParser(options, _recordWarnings);
-        _router = new LetterRouter(client, options, _recordWarnings, cancellation);
+        var envelope = new EnvelopeReader(options);
+        _parser = new LetterParser(options, envelope, _recordWarnings);
+        _router = new LetterRouter(client, options, envelope, _recordWarnings, cancellation);
         _records = new ChosenRecords(options);
         _cancellation = cancellation;
     }
@@ -130,6 +131,7 @@ public sealed class RedriveRun
         List<TopicPartition> partitions = topic.TopicPartitions().Sorted();
         var starts = await _client.RequireOffsetsAsync(partitions, OffsetRequests.Earliest);
         var written = await _client.RequireOffsetsAsync(partitions, OffsetRequests.Latest);
+        await OpenTransactions.WaitAsync(_client, written, _cancellation);
         var stable = await _client.RequireOffsetsAsync(partitions, OffsetRequests.Latest, readCommitted: true);
         List<long> ends = partitions.ConvertAll(each => Math.Min(stable[each], _options.Ends?.ElementAtOrDefault(each.Partition) ?? long.MaxValue));
         partitions.RemoveAll(each => _options.Search?.Includes(each.Partition) == false);

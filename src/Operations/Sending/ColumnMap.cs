@@ -34,7 +34,7 @@ internal sealed class ColumnMap
         MatchWhole();
         if (depth < MaxDepth)
         {
-            MatchDotted(isOpen, keyColumn, depth);
+            MatchDotted(keyColumn, depth);
         }
 
         if (isOpen)
@@ -55,13 +55,10 @@ internal sealed class ColumnMap
     /// <summary>The columns without a field at any depth, each with a field of the same object that has no column.</summary>
     public List<(int Column, string? Unfilled)> Dropped { get; } = [];
 
-    /// <summary>Dotted columns that keep their names although they resemble a nested field, because the schema allows both.</summary>
-    public List<int> Unnested { get; } = [];
-
     public bool IsEmptyIn(CsvRow row) =>
         Members.TrueForAll(member => member.Nested?.IsEmptyIn(row) ?? row.Cells[member.Column] is null or []);
 
-    private void MatchDotted(bool isOpen, int keyColumn, int depth)
+    private void MatchDotted(int keyColumn, int depth)
     {
         // Each prefix is matched alone, because the columns of one object may spell it differently.
         ILookup<string, SchemaField>[] indexes = Array.ConvertAll(Agreements, IndexFreeFields);
@@ -77,12 +74,6 @@ internal sealed class ColumnMap
             bool isOnlyKey = columns is [var only] && only.Column == keyColumn && !field.IsRequired;
             if (isOnlyKey || field.Nested?.Invoke() is not [_, ..] fields)
             {
-                continue;
-            }
-
-            if (isOpen && depth == 0 && !field.IsRequired)
-            {
-                Unnested.Add(columns[0].Column);
                 continue;
             }
 

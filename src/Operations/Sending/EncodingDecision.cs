@@ -40,7 +40,7 @@ internal enum EncodingReason
     TopicHasSchema,
     TopicHasNoSchema,
     TopicHoldsText,
-    TextBesideSchema,
+    RawBesideSchema,
     IdInUnprefixedTopic,
     IdOfOtherRegistry,
     IdOfUnrelatedSubject,
@@ -52,6 +52,6 @@ internal enum EncodingReason
 internal readonly record struct EncodingDecision(
     EncodingAction Action, EncodingReason Reason, SchemaOrigin Schema = SchemaOrigin.None, PayloadFormat Format = PayloadFormat.Auto)
 {
-    /// <summary>Whether input that does not fit the schema is stored as written. Otherwise it is refused.</summary>
+    /// <summary>Whether the user can allow input that does not fit the schema, which is then stored as written.</summary>
     public bool KeepsMisfit { get; init; }
 }

@@ -32,22 +32,31 @@ internal static class EncodingRules
             return WithSchema(EncodingAction.Encode, Stated, AvailableSchema(facts) ?? SchemaOrigin.Subject, input, facts);
         }
 
-        if (policy.EncodesOnlyOnRequest)
+        if (policy.EncodesOnlyOnRequest || input.HasIdHeader)
         {
             return Keep(Stated);
         }
 
-        // The consumers of a topic that holds text expect more text, whatever the registry has.
-        if (input.IsEvent && facts.Topic.HasSchema && (policy.EnforcesSchemas || !facts.Topic.HoldsText))
+        if (!facts.Topic.HasSchema)
         {
-            // A user can allow malformed events, but CSV has no form of its own to store.
-            bool keepsMisfit = !policy.EnforcesSchemas && !input.IsCsv;
-            EncodingReason reason = policy.RequiresValueSchema ? Stated : TopicHasSchema;
-            return WithSchema(EncodingAction.Encode, reason, SchemaOrigin.Topic, input, facts) with { KeepsMisfit = keepsMisfit };
+            bool lacksSchema = input is { IsEvent: true, IsKey: false } && policy.RequiresValueSchema;
+            return lacksSchema ? new(EncodingAction.Refuse, TopicHasNoSchema) : Keep(input.IsCopy ? Stated : TopicHasNoSchema);
         }
 
-        bool lacksSchema = input is { IsEvent: true, IsKey: false } && policy.RequiresValueSchema;
-        return lacksSchema ? new(EncodingAction.Refuse, TopicHasNoSchema) : Keep(ReasonToKeepText(input, facts));
+        if (input.IsCopy)
+        {
+            return Keep(ReasonToKeepBytes(input, facts));
+        }
+
+        if (facts.Topic.HoldsText && !policy.EnforcesSchemas)
+        {
+            return Keep(TopicHoldsText);
+        }
+
+        // A user can allow a malformed value, but CSV has no form of its own to store.
+        bool keepsMisfit = !input.IsCsv && !(input.IsEvent && policy.EnforcesSchemas);
+        EncodingReason reason = policy.RequiresValueSchema ? Stated : TopicHasSchema;
+        return WithSchema(EncodingAction.Encode, reason, SchemaOrigin.Topic, input, facts) with { KeepsMisfit = keepsMisfit };
     }
 
     private static EncodingDecision ForNamedSchema(in PartInput input, WritePolicy policy, IEncodingFacts facts)
@@ -84,7 +93,7 @@ internal static class EncodingRules
         {
             IdStanding.Unknown when isPrinted && facts.Topic.HasSchema => (SchemaOrigin.Topic, IdOfOtherRegistry),
             IdStanding.Unrelated when isPrinted && facts.Topic.HasSubject => (SchemaOrigin.Topic, IdOfOtherRegistry),
-            IdStanding.Unrelated when isPrinted || facts.Topic.HasSubject => (SchemaOrigin.Record, IdOfUnrelatedSubject),
+            IdStanding.Unrelated when isPrinted => (SchemaOrigin.Record, IdOfUnrelatedSubject),
             _ => (SchemaOrigin.Record, Stated),
         };
     }
@@ -108,7 +117,7 @@ internal static class EncodingRules
             return Convert(input, schema, isRequested, facts);
         }
 
-        return Keep(ReasonToKeepBytes(input, policy, facts));
+        return Keep(ReasonToKeepBytes(input, facts));
     }
 
     private static bool IsIdConfirmed(in PartInput input, WritePolicy policy, IEncodingFacts facts)
@@ -151,41 +160,21 @@ internal static class EncodingRules
         return new(isRequested ? EncodingAction.Refuse : EncodingAction.Keep, BytesDoNotFit, schema);
     }
 
-    private static EncodingReason ReasonToKeepText(in PartInput input, IEncodingFacts facts)
+    private static EncodingReason ReasonToKeepBytes(in PartInput input, IEncodingFacts facts)
     {
-        if (input.HasIdHeader || FitsUnprefixedTopic(facts))
+        if (!facts.Topic.HasSchema)
+        {
+            bool misleads = input is { HasIdPrefix: true, MayBeNumber: false } && facts.HasRegistry && facts.PrefixId != IdStanding.Unknown;
+            return misleads ? UnconfirmedId : Stated;
+        }
+
+        if (facts.Topic.IsUnprefixed && facts.FitsTopicWithoutId)
         {
             return Stated;
         }
 
-        if (facts.HasSchemaFile)
-        {
-            return TextBesideSchema;
-        }
-
-        return facts.Topic switch
-        {
-            { HasSchema: false } => TopicHasNoSchema,
-            { HoldsText: true } => TopicHoldsText,
-            _ => TextBesideSchema,
-        };
+        return input.HasIdPrefix ? UnconfirmedId : RawBesideSchema;
     }
-
-    private static EncodingReason ReasonToKeepBytes(in PartInput input, WritePolicy policy, IEncodingFacts facts)
-    {
-        bool hasSchema = facts.HasSchemaFile || facts.Topic.HasSchema;
-        if (!input.HasIdPrefix)
-        {
-            return hasSchema ? ReasonToKeepText(input, facts) : Stated;
-        }
-
-        bool canMislead = input.HasDecoded || policy.Ids == IdOrigin.OtherRegistry || facts.HasRegistry;
-        bool isDoubtful = hasSchema || (canMislead && !input.MayBeNumber);
-        return isDoubtful && !FitsUnprefixedTopic(facts) ? UnconfirmedId : Stated;
-    }
-
-    private static bool FitsUnprefixedTopic(IEncodingFacts facts) =>
-        !facts.HasSchemaFile && facts.Topic.IsUnprefixed && facts.FitsTopicWithoutId;
 
     private static SchemaOrigin? AvailableSchema(IEncodingFacts facts)
     {

@@ -6,8 +6,11 @@ internal readonly record struct TopicEncoding(bool HasSchema, bool HasSubject, b
 /// <summary>What a schema id in the input means in this registry.</summary>
 internal enum IdStanding
 {
-    /// <summary>The registry lacks it, or its schema does not explain the bytes.</summary>
+    /// <summary>The registry lacks it.</summary>
     Unknown,
+
+    /// <summary>Its schema does not explain the bytes.</summary>
+    Misfit,
 
     /// <summary>It belongs neither to the topic nor to the record's origin.</summary>
     Unrelated,
@@ -23,9 +26,6 @@ internal interface IEncodingFacts
     TopicEncoding Topic { get; }
 
     bool HasGivenSchema { get; }
-
-    /// <summary>Whether the topic will get a schema that is not registered yet.</summary>
-    bool HasSchemaFile { get; }
 
     bool HasRegistry { get; }
 

@@ -15,8 +15,6 @@ internal sealed class PartFacts(TopicLookup lookup, RecordLine record, LinePart 
 
     public bool HasGivenSchema => SchemaOf(SchemaOrigin.Given) is not null;
 
-    public bool HasSchemaFile => lookup.Target.HasSchemaFile(lookup.IsKey);
-
     public bool HasRegistry => lookup.Target.RegistryOfIds is not null;
 
     public IdStanding NamedId => Id switch
@@ -27,8 +25,11 @@ internal sealed class PartFacts(TopicLookup lookup, RecordLine record, LinePart 
         _ => Relation,
     };
 
-    public IdStanding PrefixId =>
-        lookup.Ids.Find(Registry, Id!) is { } schema && lookup.Ids.Explains(schema, Bytes, part.Decoded) ? Relation : IdStanding.Unknown;
+    public IdStanding PrefixId => lookup.Ids.Find(Registry, Id!) switch
+    {
+        null => IdStanding.Unknown,
+        var schema => lookup.Ids.Explains(schema, Bytes, part.Decoded) ? Relation : IdStanding.Misfit,
+    };
 
     public bool FitsTopicWithoutId => lookup.Ids.ExplainsUnprefixed(lookup.Schema.Schema, Bytes, json: null);
 

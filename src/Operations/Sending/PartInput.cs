@@ -12,6 +12,9 @@ internal readonly record struct PartInput
 
     public bool IsEvent { get; init; }
 
+    /// <summary>Whether it was stored before. An export keeps its bytes, unless the user asks for schemas.</summary>
+    public bool IsCopy { get; init; }
+
     public bool IsCsv { get; init; }
 
     /// <summary>Whether the record names its topic, as an export does.</summary>
@@ -25,6 +28,8 @@ internal readonly record struct PartInput
     public bool HasSubjectOption { get; init; }
 
     public bool NamesSubject { get; init; }
+
+    public bool NamesMessage { get; init; }
 
     public bool NamesId { get; init; }
 
@@ -46,7 +51,7 @@ internal readonly record struct PartInput
 
     public bool RequestsSchema => Format.NeedsSchema() || OptionFormat.NeedsSchema() || HasSubjectOption;
 
-    public static PartInput Of(RecordLine record, LinePart part, FormatChoice choice)
+    public static PartInput Of(RecordLine record, LinePart part, FormatChoice choice, WritePolicy policy)
     {
         bool isKey = part == record.Key;
 
@@ -58,12 +63,14 @@ internal readonly record struct PartInput
         {
             IsKey = isKey,
             IsEvent = record.IsEvent,
+            IsCopy = policy.Ids == IdOrigin.SameCluster || (record.Offset is not null && !policy.RequiresValueSchema),
             IsCsv = record.Value.IsRow,
             HasOrigin = record.Topic is not null,
             Format = part.Format == PayloadFormat.Auto ? choice.Format : part.Format,
             OptionFormat = choice.Format,
             HasSubjectOption = choice.Subject is not null,
             NamesSubject = part.Subject is not null,
+            NamesMessage = part.Message is not null,
             NamesId = part.SchemaId is not null,
             IsSerialized = hasOnlyBytes && (isBinary || part.Decoded is not null),
             HasIdPrefix = ImportedIds.IdOf(bytes) is not null,
@@ -72,15 +79,6 @@ internal readonly record struct PartInput
             IsFullyDecoded = part.Decoded is [(byte)'{' or (byte)'[', ..] && !(isKey && EndsWithWindow(bytes)),
             MayBeNumber = part.Decoded is not [(byte)'{', ..] && bytes is { Length: sizeof(long) } or [_, not 0, ..],
         };
-    }
-
-    /// <summary>
-    /// A record whose value is written as a JSON object is an event with a key. An export or an edited record keeps its text, unless the user asks for schemas.
-    /// </summary>
-    public PartInput UnderPolicy(RecordLine record, WritePolicy policy)
-    {
-        bool isCopy = policy.Ids == IdOrigin.SameCluster || (record.HasOffset && !policy.RequiresValueSchema);
-        return record.Value.IsObject && !isCopy && !IsSerialized && !HasIdHeader ? this with { IsEvent = true } : this;
     }
 
     /// <summary>Whether it is JSON that a tool has printed from a stored record, possibly of another cluster.</summary>

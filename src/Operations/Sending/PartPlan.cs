@@ -6,38 +6,21 @@ namespace Compat.Operations.Sending;
 
 /// <summary>Applies the decisions of <see cref="EncodingRules"/> to the keys, or to the values, of a <see cref="WritePlan"/>.</summary>
 /// <remarks>The methods that encode return a description of the encoding, or null if the bytes stay as they are written.</remarks>
-internal sealed class PartPlan(TopicLookup lookup, WriteWarnings warnings, InputSurvey survey)
+internal sealed class PartPlan(TopicLookup lookup, WriteWarnings warnings)
 {
-    private readonly RecordEncoder _encoder = new(lookup.Target, warnings, () => survey.HasDecimalBytes);
+    private readonly RecordEncoder _encoder = new(lookup.Target, warnings);
     private readonly EncodingMessages _messages = new(lookup, warnings);
     private readonly Dictionary<string, long> _counts = [];
     private long _misfits;
-    private long _plannedMisfits;
-    private long _lastMisfit;
-
-    /// <summary>Whether a decimal so far can only be bytes.</summary>
-    public bool HasDecimalBytes => _encoder.HasDecimalBytes;
-
-    /// <summary>Whether a record so far fits the schema's first Protobuf message, but not that of the stored records.</summary>
-    public bool NeedsFirstMessage { get; private set; }
 
     private string Side => _messages.Side;
 
+    /// <summary>Encodes a part, and counts it for the plan.</summary>
     public void Add(RecordLine record)
     {
         if (Encode(record) is { } encoding)
         {
             _counts[encoding] = _counts.GetValueOrDefault(encoding) + 1;
-        }
-    }
-
-    public void Complete()
-    {
-        _encoder.Restart();
-        _plannedMisfits = _misfits;
-        if (_misfits > 1)
-        {
-            warnings.Add(_lastMisfit, $"This is the last of {_misfits} {Side}s that do not fit the schema and are stored as written.");
         }
     }
 
@@ -48,9 +31,9 @@ internal sealed class PartPlan(TopicLookup lookup, WriteWarnings warnings, Input
             yield return $"Encode {WritePlan.Counted(count, Side)} as {encoding}.";
         }
 
-        if (_plannedMisfits > 0)
+        if (_misfits > 0)
         {
-            yield return $"Store {WritePlan.Counted(_plannedMisfits, $"invalid {Side}")} as written.";
+            yield return $"Store {WritePlan.Counted(_misfits, $"invalid {Side}")} as written.";
         }
     }
 
@@ -64,7 +47,7 @@ internal sealed class PartPlan(TopicLookup lookup, WriteWarnings warnings, Input
 
         try
         {
-            var input = PartInput.Of(record, part, lookup.Choice).UnderPolicy(record, lookup.Target.Policy);
+            var input = PartInput.Of(record, part, lookup.Choice, lookup.Target.Policy);
             var facts = new PartFacts(lookup, record, part);
             EncodingDecision decision = EncodingRules.Decide(input, lookup.Target.Policy, facts);
             if (decision.Action == EncodingAction.Refuse)
@@ -94,13 +77,16 @@ internal sealed class PartPlan(TopicLookup lookup, WriteWarnings warnings, Input
 
         if (decision.Action == EncodingAction.ReplaceId)
         {
+            schema.Schema.DemandNoWriteRule();
             part.Bytes = schema.Frame(facts.Bytes.Span[ImportedIds.PrefixBytes..], record, part);
             return schema.Describe(part.Format);
         }
 
+        ReadOnlyMemory<byte>? serialized = input.IsSerialized ? part.Bytes : null;
         if (decision.Action == EncodingAction.EncodeDecoded)
         {
-            return EncodeDecoded(record, part, schema, decision, input);
+            part.Bytes = part.Decoded;
+            part.IsPrinted = true;
         }
 
         if (input.NamesId || input.NamesSubject)
@@ -111,12 +97,12 @@ internal sealed class PartPlan(TopicLookup lookup, WriteWarnings warnings, Input
 
         try
         {
-            return EncodeText(record, part, schema, decision, input);
+            return _encoder.Encode(record, part, schema);
         }
-        catch (LineException e) when (decision.KeepsMisfit && e.Finding is null)
+        catch (LineException e) when (decision.KeepsMisfit && e.Finding is null && schema.Schema.WriteRule is null)
         {
             _misfits++;
-            _lastMisfit = record.Line;
+            part.Bytes = serialized ?? part.Bytes;
             _messages.ReportMisfit(record.Line, e.Reason);
             return null;
         }
@@ -134,76 +120,6 @@ internal sealed class PartPlan(TopicLookup lookup, WriteWarnings warnings, Input
         if (part.Subject is { } subject)
         {
             lookup.Target.Provide(subject);
-        }
-    }
-
-    private string? EncodeDecoded(RecordLine record, LinePart part, WriterSchema schema, EncodingDecision decision, in PartInput input)
-    {
-        ReadOnlyMemory<byte>? bytes = part.Bytes;
-        try
-        {
-            part.Bytes = part.Decoded;
-            part.IsPrinted = true;
-            return EncodeText(record, part, schema, decision, input);
-        }
-        catch (LineException e) when (decision.KeepsMisfit && e.Finding is null)
-        {
-            part.Bytes = bytes;
-            _messages.WarnOfKeptId(record.Line, e.Reason);
-            return null;
-        }
-    }
-
-    /// <summary>A Protobuf message that only the stored records suggest gives way to the first one, if only that fits.</summary>
-    private string? EncodeText(RecordLine record, LinePart part, WriterSchema schema, EncodingDecision decision, in PartInput input)
-    {
-        bool isInferred = decision.Schema == SchemaOrigin.Topic && part is { Message: null, Stored: null };
-        if (!isInferred || schema.Message is null || schema.Message == schema.Schema.Name)
-        {
-            return _encoder.Encode(record, part, schema);
-        }
-
-        // Without a message index, consumers would misread another message.
-        bool mayUseFirst = !decision.KeepsMisfit && input.Format != PayloadFormat.Unprefixed;
-        if (mayUseFirst && (NeedsFirstMessage || survey.NeedsFirstMessage) && TryFirstMessage(record, part, schema, input.Format))
-        {
-            return schema.Describe(part.Format);
-        }
-
-        try
-        {
-            string? encoding = _encoder.Encode(record, part, schema);
-            _messages.WarnOfStoredMessage(record.Line);
-            return encoding;
-        }
-        catch (LineException e) when (mayUseFirst && e.Finding is null)
-        {
-            if (!TryFirstMessage(record, part, schema, input.Format))
-            {
-                throw;
-            }
-
-            NeedsFirstMessage = true;
-            return schema.Describe(part.Format);
-        }
-    }
-
-    private bool TryFirstMessage(RecordLine record, LinePart part, WriterSchema schema, PayloadFormat statedFormat)
-    {
-        PayloadFormat inferredFormat = part.Format;
-        try
-        {
-            part.Format = statedFormat;
-            part.Message = schema.Schema.Name;
-            _encoder.Encode(record, part, schema);
-            _messages.WarnOfFirstMessage(record.Line);
-            return true;
-        }
-        catch (LineException e) when (e.Finding is null)
-        {
-            part.Format = inferredFormat;
-            part.Message = null;
-            return false;
         }
     }
 }

@@ -1,4 +1,3 @@
-using Compat.Operations.Findings;
 using Compat.Operations.Records;
 using Compat.Operations.Values;
 using Compat.Schemas.Avro;
@@ -28,28 +27,22 @@ internal sealed class RecordEncoder
     private RowEncoder? _rows;
     private long _line;
 
-    public RecordEncoder(WriteTarget target, WriteWarnings warnings, Func<bool> inputHasDecimalBytes)
+    public RecordEncoder(WriteTarget target, WriteWarnings warnings)
     {
         _target = target;
         _warnings = warnings;
         _doubts = new AvroDoubts(
-            (cause, text) => warnings.Add(_line, cause, text), text => warnings.Found(_line, FindingKind.AlteredData, text), inputHasDecimalBytes);
+            (text, cause) => warnings.Found(_line, text, cause), (question, text) => warnings.Doubt(question, _line, text, isError: true), warnings.Settle);
         _cells = new CellDoubts(warnings);
     }
-
-    /// <inheritdoc cref="AvroDoubts.HasBytes"/>
-    public bool HasDecimalBytes => _doubts.HasBytes;
 
     private RemoteSchemas Registry => _target.Registry;
 
     private string Topic => _target.Topic;
 
-    private PayloadEncoder Validating => field ??= new() { Doubts = _doubts, WarnOfJson = (cause, text) => _warnings.Add(_line, cause, text) };
+    private PayloadEncoder Validating => field ??= new() { Doubts = _doubts, WarnOfJson = (cause, text) => _warnings.Warn(_line, text, cause) };
 
     private PayloadEncoder Unchecked => field ??= new() { ValidatesJson = false };
-
-    /// <inheritdoc cref="AvroDoubts.Restart"/>
-    internal void Restart() => _doubts.Restart();
 
     /// <summary>Uses the schema, or else what the part names. Returns a description of the encoding; null for none.</summary>
     internal string? Encode(RecordLine record, LinePart part, WriterSchema? schema)
@@ -61,11 +54,6 @@ internal sealed class RecordEncoder
         }
 
         bool hasSchema = schema is not null || (part.SchemaId ?? part.Subject) is not null;
-        if (!hasSchema && part.Row is { } row)
-        {
-            _cells.Check(row, record.Line);
-        }
-
         if (!hasSchema && part.Format == PayloadFormat.Auto && part.Suffix is null)
         {
             return null;
@@ -86,11 +74,6 @@ internal sealed class RecordEncoder
             }
 
             schema ??= hasSchema ? Find(part, isKey) : null;
-            if (edit is not null && !edit.IsEncodedExactly(schema?.Schema))
-            {
-                _warnings.Add(record.Line, EditedPart.WarningOf(isKey));
-            }
-
             byte[]? encoded = schema is null
                 ? EncodePlain(part, part.Bytes!.Value.Span, original)
                 : EncodeWithSchema(record, part, schema, original, edit);
@@ -139,6 +122,7 @@ internal sealed class RecordEncoder
 
     private byte[]? EncodeWithSchema(RecordLine record, LinePart part, WriterSchema schema, PayloadDecoder? original, EditedPart? edit)
     {
+        schema.Schema.DemandNoWriteRule();
         _line = record.Line;
         _doubts.IsPrinted = part.IsPrinted;
         string? message = part.Message ?? InheritedMessage(part, original) ?? schema.Message;
@@ -155,11 +139,6 @@ internal sealed class RecordEncoder
             _rows.CheckDropped(row, record.Line, _warnings);
             encoded = _rows.Encode(row, encoder, form == ValueForm.Either ? ValueForm.Logical : form);
             _cells.Check(row, record.Line, _rows.Map);
-            if (!part.IsRow && _rows.FieldCount > 1)
-            {
-                _warnings.Add(_line, "The key field fills only one field of the key schema, so the others are null or have their defaults. "
-                    + "To fill all, name a field that holds the whole key as an object.");
-            }
         }
         else
         {
@@ -212,9 +191,7 @@ internal sealed class RecordEncoder
                 continue;
             }
 
-            // A number or a UUID has no bytes that an edit leaves alone.
-            bool hasFields = decoder.Kind is PayloadKind.Schema or PayloadKind.Connect;
-            edit = part.IsEdit && hasFields ? new EditedPart(decoder, stored, part.Format) : null;
+            edit = part.IsEdit && decoder.Kind == PayloadKind.Schema ? new EditedPart(decoder, stored) : null;
 
             // The editor shows JSON as it is stored, so a change of its white space is an edit too.
             bool isSentAsWritten = part.IsEdit && decoder.Schema?.Type == SchemaType.Json;

@@ -23,7 +23,6 @@ internal sealed partial class RowEncoder
     private readonly string[] _columns;
     private readonly RowMember?[] _memberOfField;
     private readonly List<(int Column, string? Unfilled)> _unreported;
-    private bool _hasReportedUnnested;
 
     /// <summary>The column of the key is not lost if the schema lacks it.</summary>
     public RowEncoder(ParsedSchema schema, string? message, string[] columns, string? keyColumn)
@@ -41,8 +40,6 @@ internal sealed partial class RowEncoder
 
     public ColumnMap Map { get; }
 
-    public int FieldCount => _memberOfField.Length;
-
     public bool IsFor(ParsedSchema schema, string? message, CsvRow row) =>
         schema == _schema && message == _message && (row.Columns == _columns || row.Columns.AsSpan().SequenceEqual(_columns));
 
@@ -50,24 +47,12 @@ internal sealed partial class RowEncoder
     /// <exception cref="SchemaException">A field lacks a column too, so the column probably has another name.</exception>
     public void CheckDropped(CsvRow row, long line, WriteWarnings warnings)
     {
-        if (!_hasReportedUnnested)
-        {
-            _hasReportedUnnested = true;
-            foreach (int column in Map.Unnested)
-            {
-                warnings.Add(line, $"The column {SchemaJson.Quote(_columns[column])} fills no nested field, because the schema also allows "
-                    + "a member of that name. To nest it, list its object in the schema's required, or set additionalProperties to false.");
-            }
-        }
-
         for (int i = _unreported.Count - 1; i >= 0; i--)
         {
             (int column, string? unfilled) = _unreported[i];
-            if (row.Cells[column] is [_, ..])
+            if (row.Cells[column] is [_, ..] cell && !(_columns[column] == CsvRow.IndexColumn && CsvRow.IsRowLabel(cell)))
             {
-                // The unnamed first column of a data frame only numbers the rows.
-                string text = DescribeDropped(_columns[column], unfilled, warnings);
-                warnings.AddAlteration(line, text, isCertain: _columns[column] != CsvRow.IndexColumn);
+                warnings.Found(line, DescribeDropped(_columns[column], unfilled, warnings));
                 _unreported.RemoveAt(i);
             }
         }

@@ -54,9 +54,6 @@ internal sealed class SchemaField(string name, string[] aliases, CellForms forms
     /// <summary>Whether a value without the field is refused.</summary>
     public bool IsRequired { get; init; }
 
-    /// <summary>What consumers read for an empty cell; null if they can tell that it was empty.</summary>
-    public string? DefaultOfEmpty { get; init; }
-
     /// <summary>Lists the fields of its object on demand, because a type may contain itself.</summary>
     public Func<SchemaField[]>? Nested { get; init; }
 
@@ -124,13 +121,11 @@ internal static class SchemaFields
     private static SchemaField FieldOf(AvroField field)
     {
         CellForms forms = FormsOf(field.Type);
-        bool takesEmpty = forms.HasFlag(CellForms.Null) || forms.HasFlag(CellForms.Text);
         AvroType[] types = forms.HasFlag(CellForms.Text) ? [field.Type] : [field.Type, .. field.Type.Branches];
         return new SchemaField(field.Name, field.Aliases, forms)
         {
             Number = types.Max(NumberOf),
             IsRequired = field.Default is null && !forms.HasFlag(CellForms.Null),
-            DefaultOfEmpty = takesEmpty ? null : field.Default?.ToString(),
             Nested = () => FieldsOf(field.Type),
         };
     }
@@ -212,7 +207,6 @@ internal static class SchemaFields
     private static SchemaField FieldOf(Field field) => new(field.Name, [field.JsonName], FormsOf(field))
     {
         Number = NumberOf(field),
-        DefaultOfEmpty = DefaultOf(field),
         Nested = () => field is { IsRepeated: false, Type: Message type } && WellKnown.Of(type) is null
             ? [.. type.Index.Fields.Select(FieldOf)]
             : [],
@@ -227,13 +221,6 @@ internal static class SchemaFields
         { Kind: FieldKind.Double } => NumberKind.Double,
         { Kind: not (FieldKind.Bool or FieldKind.Enum) } when field.Kind.IsPackable() => NumberKind.Whole,
         _ => NumberKind.None,
-    };
-
-    private static string? DefaultOf(Field field) => field switch
-    {
-        _ when field.IsRepeated || !field.Owner.File.IsProto3 || !FieldIndex.IsAlwaysPrinted(field) => null,
-        { Kind: FieldKind.Bool } => "false",
-        _ => field.Kind.IsPackable() ? "0" : null,
     };
 
     // Protobuf's JSON takes numbers as strings.

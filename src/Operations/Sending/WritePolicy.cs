@@ -19,7 +19,7 @@ public enum IdOrigin
 /// <summary>The deliberate differences between the entry points that write records. The defaults are the console's.</summary>
 public sealed record WritePolicy
 {
-    /// <summary>Whether every event must fit its topic's schema. Otherwise one that does not fit is stored as written.</summary>
+    /// <summary>Whether every event must fit its topic's schema. Otherwise the user can allow one that does not.</summary>
     public bool EnforcesSchemas { get; init; }
 
     /// <summary>Whether the topic's schema is looked up and used only on request.</summary>

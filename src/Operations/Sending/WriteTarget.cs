@@ -32,14 +32,11 @@ public abstract class WriteTarget(string topic, WritePolicy policy)
     /// <summary>The entry point's policy.</summary>
     public WritePolicy Policy => policy;
 
-    /// <summary>Why the stored records are unknown; null if they were read or not needed, or if there are none.</summary>
-    internal string? SampleProblem => _sample?.State switch
-    {
-        SampleState.Denied => "Reading the stored records was denied.",
-        SampleState.TimedOut => "The stored records could not be read in time.",
-        SampleState.Unreadable => "The stored records are unreadable or too large to inspect.",
-        _ => null,
-    };
+    /// <summary>Whether the stored records were needed, and came too late.</summary>
+    internal bool IsSampleLate => _sample?.State == SampleState.TimedOut;
+
+    /// <summary>The client that looks for the stored keys; null if the entry point places the records itself.</summary>
+    public virtual KafkaClient? KeyReader => null;
 
     /// <summary>Whether the topic was sampled and gave a record.</summary>
     protected bool HasSampledRecords => _sample is { State: SampleState.Read };
@@ -50,11 +47,19 @@ public abstract class WriteTarget(string topic, WritePolicy policy)
     /// <summary>A schema that the user gives with the input. It replaces the schema that a record names.</summary>
     public virtual WriterSchema? GivenSchema(RecordLine record, bool isKey) => null;
 
-    /// <summary>Whether the topic will get a schema that is not registered yet.</summary>
-    public virtual bool HasSchemaFile(bool isKey) => false;
+    /// <summary>A sentence if the values have a schema that this entry point cannot fetch.</summary>
+    public virtual string? FindUnreachableSchema() => null;
 
-    /// <summary>A warning if the values seem to have a schema that this entry point cannot fetch.</summary>
-    public virtual string? WarnOfUnknownRegistry() => null;
+    /// <summary>Refuses an encoded record that the entry point could not transport.</summary>
+    /// <exception cref="LineException">It is too large.</exception>
+    public virtual void Check(RecordLine record)
+    {
+    }
+
+    /// <summary>Ends the checking, during which nothing may be registered.</summary>
+    public virtual void BeginWriting()
+    {
+    }
 
     /// <summary>Makes the <see cref="Registry"/> ready for a subject that a record names.</summary>
     public virtual void Provide(string subject)

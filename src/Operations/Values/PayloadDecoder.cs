@@ -181,8 +181,17 @@ public sealed class PayloadDecoder(ISchemaLookup? schemas, string topic, bool is
             Id = null;
             DoubtedSchema = null;
             Problem = null;
+            return;
         }
-        else if (Id is null && format == PayloadFormat.Auto)
+
+        // A large long of Java begins like a schema id too.
+        if (isKey && bytes.Length == sizeof(long) && format == PayloadFormat.Auto && Problem is not null)
+        {
+            Id = null;
+            Problem = null;
+        }
+
+        if (Id is null && format == PayloadFormat.Auto)
         {
             Guess(bytes);
         }

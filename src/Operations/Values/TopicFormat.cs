@@ -65,7 +65,7 @@ public sealed class TopicFormat
     public string? Message { get; private init; }
 
     /// <summary>Why new records may not match the stored ones; null if nothing suggests that.</summary>
-    public string? Warning { get; private init; }
+    public string? Doubt { get; private init; }
 
     /// <summary>Whether the stored records are text although the topic has a subject.</summary>
     public bool HoldsText { get; private init; }
@@ -120,7 +120,7 @@ public sealed class TopicFormat
                 Schema = newest.Schema,
                 SchemaId = id.Guid is null ? id.Number : registry!.Client.NumberOf(id.Guid, out _),
                 Message = choice.Message ?? newest.Message,
-                Warning = isMixed ? $"{storedParts} have several types. The type of the newest one is used." : null,
+                Doubt = isMixed && choice.Message is null ? $"{storedParts} have several types." : null,
             };
         }
 
@@ -129,7 +129,7 @@ public sealed class TopicFormat
             throw new SchemaException(registry is null ? "No schema registry is in use." : RemoteSchemas.MissingSubject(subject));
         }
 
-        return new TopicFormat(PayloadFormat.Auto, FormatSource.None) { Warning = WarnOfText(evidence, storedParts, registry is not null) };
+        return new TopicFormat(PayloadFormat.Auto, FormatSource.None) { Doubt = DoubtOfText(evidence, storedParts, registry is not null) };
     }
 
     /// <summary>The stored bytes of a text; null for Avro's null.</summary>
@@ -156,22 +156,18 @@ public sealed class TopicFormat
         FormatSource found = omitsPrefix ? FormatSource.Records : FormatSource.Registry;
         List<string?> messages =
             [.. evidence.Decoded.Where(each => each.Schema.Name == latest.Schema.Name).Select(each => each.Message).Distinct()];
-        string? warning = null;
-        if (!choice.NamesSchema && (evidence.IsText || evidence.IsUnknownBinary))
+        string? doubt = null;
+        if (omitsPrefix && choice.Format != PayloadFormat.Unprefixed && !evidence.IsMostlyDecoded)
         {
-            warning = $"{storedParts} are not encoded with the schema of {subject}. Choose a format if new ones should not be either.";
+            doubt = $"{storedParts} fit the schema of {subject} only in part. Those that fit have no schema id.";
         }
-        else if (omitsPrefix && choice.Format != PayloadFormat.Unprefixed && !evidence.IsMostlyDecoded)
+        else if (omitsPrefix && choice.Format != PayloadFormat.Unprefixed && evidence.HasEarlierSchema)
         {
-            warning = $"{storedParts} fit the schema of {subject} only in part. Those that fit have no schema id, so new ones get none.";
-        }
-        else if (omitsPrefix && evidence.HasEarlierSchema)
-        {
-            warning = $"{storedParts} have an earlier schema of {subject}. New ones get the latest, and no schema id tells consumers so.";
+            doubt = $"{storedParts} have an earlier schema of {subject}, and no schema id would tell consumers of the latest one.";
         }
         else if (choice.Message is null && messages.Count(name => name is not null) > 1)
         {
-            warning = $"{storedParts} have several Protobuf messages. {latest.Schema.Name} is used unless a record names another.";
+            doubt = $"{storedParts} have several Protobuf messages.";
         }
 
         return new TopicFormat(omitsPrefix ? PayloadFormat.Unprefixed : choice.Format, choice.NamesSchema ? FormatSource.Option : found)
@@ -180,18 +176,18 @@ public sealed class TopicFormat
             SchemaId = latest.Id,
             Subject = subject,
             Message = choice.Message ?? (messages is [var only] ? only : null),
-            Warning = warning,
+            Doubt = doubt,
             HoldsText = evidence.IsText,
         };
     }
 
-    private static string? WarnOfText(FormatEvidence evidence, string storedParts, bool hasRegistry)
+    private static string? DoubtOfText(FormatEvidence evidence, string storedParts, bool hasRegistry)
     {
         if (evidence.HasUndecodedIds && !hasRegistry)
         {
-            return $"{storedParts} seem to have schema ids, but no schema registry is in use. New ones are stored as written.";
+            return $"{storedParts} seem to have schema ids, but no schema registry is in use.";
         }
 
-        return evidence.IsUnknownBinary ? $"{storedParts} are binary. New ones are stored as written unless a format is chosen." : null;
+        return evidence.IsUnknownBinary ? $"{storedParts} are binary. Choose their format." : null;
     }
 }

@@ -6,10 +6,10 @@ using Compat.Schemas.Values;
 namespace Compat.Schemas.Avro;
 
 /// <summary>Finds the values of one input that Avro would store as something that their author did not mean.</summary>
-/// <param name="warn">Receives a cause, which is the same for all values of a field, and its message.</param>
-/// <param name="onDropped">Receives the message about a member that is lost.</param>
-/// <param name="inputHasBytes">Whether a decimal anywhere in the input can only be bytes.</param>
-internal sealed class AvroDoubts(Action<string, string> warn, Action<string> onDropped, Func<bool> inputHasBytes)
+/// <param name="onAltered">Receives a message, and its cause, which is the same for all values of a field.</param>
+/// <param name="onDoubt">Receives a question about the whole input, and the error if no other value settles it.</param>
+/// <param name="onSettled">Receives a question that a value has answered.</param>
+internal sealed class AvroDoubts(Action<string, string> onAltered, Action<string, string> onDoubt, Action<string> onSettled)
 {
     // A time of this century in a unit that is too large is above the first number, and falls before the second.
     private const long SmallestLikelyCount = 100_000_000;
@@ -30,10 +30,12 @@ internal sealed class AvroDoubts(Action<string, string> warn, Action<string> onD
 
     private const long SecondsPerDay = 86_400;
 
-    private bool _hasQuotedNumbers;
+    private const string AreNumbers = "decimals are numbers";
+    private const string AreBytes = "decimals are bytes";
+    private const string BytesAdvice = "If all decimals are bytes, choose the format avro-json";
 
-    /// <summary>Whether a decimal so far can only be bytes.</summary>
-    public bool HasBytes { get; private set; }
+    private bool _hasQuotedNumbers;
+    private bool _hasBytes;
 
     /// <summary>Whether the value was printed from a stored record, so that its times and decimals are exact.</summary>
     public bool IsPrinted { get; set; }
@@ -66,15 +68,8 @@ internal sealed class AvroDoubts(Action<string, string> warn, Action<string> onD
             && count / Temporals.UnitsPerSecond(type) is < SecondsUntilMarch1970 or >= SecondsUntilYear10000;
     }
 
-    /// <summary>Prepares for another pass over the input.</summary>
-    public void Restart()
-    {
-        _hasQuotedNumbers = false;
-        HasBytes = false;
-    }
-
     public void NoteDropped(AvroType record, string member) =>
-        onDropped($"The member {SchemaJson.Quote(member)} is dropped, because the {record} has no such field.");
+        onAltered($"The member {SchemaJson.Quote(member)} is dropped, because the {record} has no such field.", $"member {member}");
 
     public void CheckUnit(LogicalType type, long count, ValuePath path)
     {
@@ -93,7 +88,7 @@ internal sealed class AvroDoubts(Action<string, string> warn, Action<string> onD
         string meaning = type.Kind == LogicalKind.Time
             ? $"midnight, so {count} is outside a day"
             : $"1970, so {count} means {Temporals.Print(type, count) ?? "a time after the year 9999"}";
-        warn($"unit {path}", $"The field {path} counts {unit} since {meaning}. Convert it, or write ISO 8601.");
+        onAltered($"The field {path} counts {unit} since {meaning}. Convert it, or write ISO 8601.", $"unit {path}");
     }
 
     /// <summary>Text that happens to have the length of a UUID's or a duration's bytes is taken as those bytes.</summary>
@@ -101,51 +96,44 @@ internal sealed class AvroDoubts(Action<string, string> warn, Action<string> onD
     {
         if (!IsPrinted && type.Kind is LogicalKind.Uuid or LogicalKind.Duration && !value.Text.AsSpan().ContainsAnyExceptInRange(' ', '~'))
         {
-            WarnOfBytes(type, value, path, "Write that form");
+            string meaning = LogicalBytes.Print(type, Encoding.ASCII.GetBytes(value.Text)) ?? "";
+            onAltered($"The text {value} in {path} is taken as bytes, which mean {meaning}. Write that form, or confirm it with the format avro-json.", $"bytes {path}");
         }
     }
 
     /// <summary>Whether a decimal in quotes is a number, or has a character for each byte as in Avro's JSON encoding.</summary>
     /// <exception cref="FormatException">It may be either. The message continues a sentence about the value.</exception>
-    public ValueForm FormOfDecimal(LogicalType type, JsonValue value, ValuePath path, bool namesBranch)
+    public ValueForm FormOfDecimal(JsonValue value, ValuePath path, bool namesBranch)
     {
         if (IsPrinted)
         {
             return ValueForm.Either;
         }
 
-        // Only Avro's JSON encoding names a branch, and there {"bytes":"5"} is the unscaled integer 53.
+        // Only Avro's JSON encoding names a branch. A tab or a line end around a text may be left from splitting a file.
         bool isNumber = Decimals.NumberOf(value) is not null;
-        HasBytes |= namesBranch && !_hasQuotedNumbers && !(isNumber && value.Text.Contains('.'));
-        if (isNumber)
+        bool isBinary = !isNumber && (namesBranch || value.Text.Trim('\t', '\r', '\n').Any(char.IsControl));
+        _hasQuotedNumbers |= isNumber;
+        _hasBytes |= isBinary;
+        if (_hasQuotedNumbers && _hasBytes)
         {
-            _hasQuotedNumbers |= !HasBytes;
-            return HasBytes ? ValueForm.Either : ValueForm.Logical;
+            throw new FormatException($"is ambiguous, because the input has decimals both as numbers in quotes and as bytes. {BytesAdvice}");
         }
 
-        bool isBinary = value.Text.Any(char.IsControl) && !string.IsNullOrWhiteSpace(value.Text);
-        if (_hasQuotedNumbers || (!HasBytes && !isBinary && Ascii.IsValid(value.Text) && !inputHasBytes()))
+        if (isBinary || (isNumber && value.Text.Contains('.')))
         {
-            throw new FormatException("is not a decimal such as 19.99. If all decimals are bytes, choose the format avro-json");
+            onSettled(isBinary ? AreBytes : AreNumbers);
+        }
+        else if (!isNumber)
+        {
+            onDoubt(AreBytes, $"The text {value} in {path} is not a decimal such as 19.99. {BytesAdvice}.");
+        }
+        else if (namesBranch)
+        {
+            // In Avro's JSON encoding, {"bytes":"5"} is the unscaled integer 53.
+            onDoubt(AreNumbers, $"The text {value} in {path} is ambiguous: it may be a number or bytes. Write a number without quotes. {BytesAdvice}.");
         }
 
-        HasBytes |= isBinary;
-
-        // A tab or a line end around a text may be left from splitting a file.
-        if (!isBinary || !value.Text.Trim('\t', '\r', '\n').Any(char.IsControl))
-        {
-            WarnOfBytes(type, value, path, "Write a number");
-        }
-
-        return ValueForm.Either;
-    }
-
-    private void WarnOfBytes(LogicalType type, JsonValue value, ValuePath path, string remedy)
-    {
-        if (Encoding.Latin1.GetBytes(value.Text) is var bytes && Encoding.Latin1.GetString(bytes) == value.Text)
-        {
-            warn($"bytes {path}", $"The text {value} in {path} is taken as bytes, which mean {LogicalBytes.Print(type, bytes)}. "
-                + $"{remedy}, or confirm it with the format avro-json.");
-        }
+        return isNumber ? ValueForm.Logical : ValueForm.Either;
     }
 }

@@ -122,7 +122,7 @@ internal sealed class AvroEncoder(IBufferWriter<byte> payload, ValueForm form, A
     private ValueForm FormOfBytes(AvroType type, JsonValue value) =>
         doubts is not null && form == ValueForm.Either && value.IsString
         && type.Logical.Kind is LogicalKind.Decimal or LogicalKind.BigDecimal
-            ? doubts.FormOfDecimal(type.Logical, value, _path, namesBranch: ReferenceEquals(value, _inNamedBranch))
+            ? doubts.FormOfDecimal(value, _path, namesBranch: ReferenceEquals(value, _inNamedBranch))
             : form;
 
     private void Write(AvroType type, JsonValue value)
@@ -157,6 +157,11 @@ internal sealed class AvroEncoder(IBufferWriter<byte> payload, ValueForm form, A
         if (!Accepts(type, value))
         {
             throw Mismatch($"the type {type} needs {Expected(type)}, not {value}");
+        }
+
+        if (doubts is not null && TakesMeaning(type))
+        {
+            CheckUnderlying(doubts, type, value);
         }
 
         switch (type.Kind)
@@ -204,8 +209,7 @@ internal sealed class AvroEncoder(IBufferWriter<byte> payload, ValueForm form, A
             case AvroKind.Int or AvroKind.Long when value.Number is null:
                 WriteLong(Temporals.Parse(type.Logical, value.Text));
                 return true;
-            case AvroKind.Int or AvroKind.Long when TryGetWhole(value, out long count):
-                doubts?.CheckUnit(type.Logical, count, _path);
+            case AvroKind.Int or AvroKind.Long when TryGetWhole(value, out _):
                 return false;
             case AvroKind.Bytes when LogicalBytes.Parse(type, value, FormOfBytes(type, value)) is { } bytes:
                 WriteSized(bytes);
@@ -213,9 +217,6 @@ internal sealed class AvroEncoder(IBufferWriter<byte> payload, ValueForm form, A
             case AvroKind.Fixed when LogicalBytes.Parse(type, value, FormOfBytes(type, value)) is { } bytes:
                 WriteBytes(bytes);
                 return true;
-            case AvroKind.Fixed:
-                doubts?.CheckFixed(type.Logical, value, _path);
-                return false;
             case AvroKind.Record when Decimals.NumberOf(value) is { } number:
                 WriteLong(number.Scale);
                 WriteSized(Decimals.ToBytes(number, number.Scale));
@@ -225,6 +226,19 @@ internal sealed class AvroEncoder(IBufferWriter<byte> payload, ValueForm form, A
                 return false;
             default:
                 return false;
+        }
+    }
+
+    /// <summary>A logical value in its underlying form may mean something else than its author thinks.</summary>
+    private void CheckUnderlying(AvroDoubts checks, AvroType type, JsonValue value)
+    {
+        if (type.Kind is AvroKind.Int or AvroKind.Long && TryGetWhole(value, out long count))
+        {
+            checks.CheckUnit(type.Logical!, count, _path);
+        }
+        else if (type.Kind == AvroKind.Fixed)
+        {
+            checks.CheckFixed(type.Logical!, value, _path);
         }
     }
 

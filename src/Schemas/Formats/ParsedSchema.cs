@@ -18,6 +18,20 @@ public abstract class ParsedSchema
     /// <summary>The name that the record name strategies use: a full type name or a title. Null if the schema has none.</summary>
     public abstract string? Name { get; }
 
+    /// <summary>A rule that a serializer must run before it writes, such as an encryption. Whoever parses the schema sets it.</summary>
+    public string? WriteRule { get; set; }
+
+    /// <summary>Refuses to encode without the <see cref="WriteRule"/>.</summary>
+    /// <exception cref="SchemaException">The schema has one.</exception>
+    public void DemandNoWriteRule()
+    {
+        if (WriteRule is not null)
+        {
+            throw new SchemaException($"The schema has the rule {SchemaJson.Quote(WriteRule)}, which only its own serializer can run. "
+                + "Write the record with that serializer, or give its stored bytes with the format hex.");
+        }
+    }
+
     /// <summary>The text for a request's <c>format</c> parameter, such as <c>serialized</c>. A format that does not apply gives <see cref="Text"/>.</summary>
     public virtual string TextAs(string format) => Text;
 

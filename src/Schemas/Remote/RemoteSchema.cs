@@ -81,6 +81,23 @@ public sealed record RemoteSchema(SchemaType Type, string Text)
 
     internal static int NumberOf(JsonElement json, string name) => Has(json, name, JsonValueKind.Number, out JsonElement value) && value.TryGetInt32(out int number) ? number : 0;
 
+    /// <summary>The name of the first rule that applies to each written record; null if there is none.</summary>
+    internal string? FindWriteRule()
+    {
+        if (RuleSet is null)
+        {
+            return null;
+        }
+
+        JsonElement rules = SchemaJson.Parse(RuleSet, "The rule set");
+        return RulesOf("domainRules").Concat(RulesOf("encodingRules"))
+            .Where(rule => TextOf(rule, "mode") != "READ" && !Has(rule, "disabled", JsonValueKind.True, out _))
+            .Select(rule => TextOf(rule, "name") ?? "")
+            .FirstOrDefault();
+
+        IEnumerable<JsonElement> RulesOf(string phase) => Has(rules, phase, JsonValueKind.Array, out JsonElement list) ? list.EnumerateArray() : [];
+    }
+
     /// <summary>The body of a registration or a lookup.</summary>
     internal byte[] ToRequest()
     {

@@ -208,6 +208,7 @@ public sealed class RemoteSchemas(RegistryClient client, TimeProvider time) : IS
 
         // The registry decides what is valid. Parsing one of its schemas only has to understand it.
         ParsedSchema parsed = SchemaParser.Parse(schema.Type, new SchemaSource(schema.Text, texts, isStrict));
+        parsed.WriteRule = schema.FindWriteRule();
         if (parsed is ProtobufSchema protobuf)
         {
             _messages ??= new RegisteredMessages(this);

@@ -1,3 +1,4 @@
+using Compat.Operations.Findings;
 using Compat.Operations.Records;
 using Compat.Operations.Sending;
 using Compat.Replication.Metadata;
@@ -79,26 +80,29 @@ internal sealed class RecordSource(DeclarationSet declarations, SeedSchemas sche
     public IEnumerable<string> Describe() => _files.SelectMany(source => source.Descriptions);
 
     /// <inheritdoc/>
-    public void Compare(SeedTarget target, CancellationToken cancellation)
+    public void Compare(SeedTarget? target, CancellationToken cancellation)
     {
         foreach (RecordFile source in _files)
         {
-            if (source.JsonTopics.Find(HasSchema) is { } found)
+            if (source.PlainTopics.Find(HasSchema) is { } found && !source.Entry.Options.Allowed.Contains(FindingKind.AlteredData))
             {
-                context.Warn($"{source.File.Path}: the values stay JSON, although the registry has {found.ValueSubject}. "
-                    + $"To encode them, use {source.Entry.Options.File.Spell("schema", "FILE")}");
+                Func<string, string, string> spell = source.Entry.Options.File.Spell;
+                throw SeedException.At(source.File.Path, 0, $"The registry has {found.ValueSubject}, but the values have no schema file. "
+                    + $"To encode them, use {spell("schema", "FILE")}. To store them as written, use {spell("valueFormat", "text")}");
             }
         }
 
-        bool HasSchema(RecordTopic topic) => target.IsNew(topic.Name) && schemas.WillHave(topic.ValueSubject, target, cancellation);
+        bool HasSchema(RecordTopic topic) => target?.IsNew(topic.Name) != false && schemas.WillHave(topic.ValueSubject, target, cancellation);
     }
 
-    /// <summary>A folder may have files for other programs. A valid file is none of those, nor is the only file of a declared topic.</summary>
+    /// <summary>A folder may have files for other programs. A valid file is none of those, nor is the only file of a topic that has a declaration or a schema.</summary>
     private bool MaySkip(RecordFile source, HashSet<string> filled, SeedException error)
     {
         string topic = source.Entry.Topic ?? source.File.Stem;
-        bool isDeclared = declarations.Find(topic) is { IsImplied: false } && !filled.Contains(topic);
+        bool isDeclared = (declarations.Find(topic) is { IsImplied: false } || HasSchemaFile(topic)) && !filled.Contains(topic);
         return source.File.IsOptional && !isDeclared && error.InnerException is not LineException { Finding: not null };
+
+        bool HasSchemaFile(string name) => schemas.HasFile(WireFormat.SubjectOf(name, isKey: false)) || schemas.HasFile(WireFormat.SubjectOf(name, isKey: true));
     }
 
     private void Check(RecordFile source, HashSet<string> filled, CancellationToken cancellation)
@@ -109,12 +113,6 @@ internal sealed class RecordSource(DeclarationSet declarations, SeedSchemas sche
         foreach (TopicWrite write in Read(source, warnings, Find, Take, cancellation))
         {
             Complete(source, write);
-        }
-
-        if (source.JsonTopics.Select(schemas.FileResembling).OfType<string>().FirstOrDefault() is { } schema)
-        {
-            string relative = Path.GetRelativePath(Path.GetDirectoryName(Path.GetFullPath(path))!, schema);
-            context.Warn($"{path}: the values stay JSON. To encode them, use {options.Spell("schema", relative)}");
         }
 
         RecordTopic Find(string name, RecordLine record)
@@ -142,21 +140,20 @@ internal sealed class RecordSource(DeclarationSet declarations, SeedSchemas sche
         static void Take(TopicWrite write, RecordLine record)
         {
             write.Plan.Add(record);
-            write.HasJson |= record.Value.Bytes is { Span: [(byte)'{', ..] };
+            write.HasText |= record.Value.Bytes is { Span: [>= (byte)'\t', ..] };
         }
     }
 
     private static void Complete(RecordFile source, TopicWrite write)
     {
-        write.Plan.Complete();
         write.Topic.GrowTo(write.Plan.NeededPartitions);
         source.Subject ??= write.Target.UsedSubject;
         string load = $"{source.File.Path}: Load {WritePlan.Counted(write.Plan.Count, "record")} into {write.Topic.Name}.";
         source.Descriptions.Add(string.Join(' ', write.Plan.Describe().Prepend(load)));
         bool isUndecided = write.Target is { UsedSubject: null, Options.Value.Format: PayloadFormat.Auto };
-        if (write.HasJson && isUndecided && !write.Target.HasSchemaFile(isKey: false))
+        if (write.HasText && isUndecided && !write.Target.HasSchemaFile(isKey: false))
         {
-            source.JsonTopics.Add(write.Topic);
+            source.PlainTopics.Add(write.Topic);
         }
     }
 
@@ -193,11 +190,12 @@ internal sealed class RecordSource(DeclarationSet declarations, SeedSchemas sche
         try
         {
             Dictionary<string, TopicWrite> writes = [];
-            foreach (RecordLine record in ReadRecords(warnings))
+            foreach (RecordLine record in source.Entry.Options.ReadRecords(file.Open(), new TimeText(_nowMs), warnings))
             {
+                cancellation.ThrowIfCancellationRequested();
                 if (record.IsVoid)
                 {
-                    warnings.Add(record.Line, WritePlan.SkippedWarning);
+                    warnings.Note(WritePlan.SkippedNote);
                     continue;
                 }
 
@@ -206,13 +204,14 @@ internal sealed class RecordSource(DeclarationSet declarations, SeedSchemas sche
                 {
                     RecordTopic topic = find(name, record);
                     var target = new SeedWriteTarget(topic, source.Entry, schemas);
-                    write = new TopicWrite(topic, target, PlanOf(target));
+                    write = new TopicWrite(topic, target, new WritePlan(target, target.Options, warnings, _nowMs));
                     writes[name] = write;
                 }
 
                 take(write, record);
             }
 
+            warnings.DecideDoubts();
             return [.. writes.Values];
         }
         catch (LineException e)
@@ -225,24 +224,11 @@ internal sealed class RecordSource(DeclarationSet declarations, SeedSchemas sche
         }
 
         string TopicOf(RecordLine record) => source.Entry.Topic ?? record.Topic ?? file.Stem;
-
-        IEnumerable<RecordLine> ReadAgain(string topic) => ReadRecords(WriteWarnings.Silent()).Where(record => TopicOf(record) == topic);
-
-        WritePlan PlanOf(SeedWriteTarget target) => new(target, target.Options, warnings, _nowMs, () => ReadAgain(target.Topic));
-
-        IEnumerable<RecordLine> ReadRecords(WriteWarnings receiver)
-        {
-            foreach (RecordLine record in source.Entry.Options.ReadRecords(file.Open(), new TimeText(_nowMs), receiver))
-            {
-                cancellation.ThrowIfCancellationRequested();
-                yield return record;
-            }
-        }
     }
 
     private sealed record TopicWrite(RecordTopic Topic, SeedWriteTarget Target, WritePlan Plan)
     {
-        public bool HasJson { get; set; }
+        public bool HasText { get; set; }
     }
 
     private sealed class RecordFile(SeedFile file, DeclaredFile entry)
@@ -258,8 +244,8 @@ internal sealed class RecordSource(DeclarationSet declarations, SeedSchemas sche
 
         public List<string> Descriptions { get; } = [];
 
-        /// <summary>The topics that get JSON without a schema file or a chosen format.</summary>
-        public List<RecordTopic> JsonTopics { get; } = [];
+        /// <summary>The topics that get text without a schema file or a chosen format.</summary>
+        public List<RecordTopic> PlainTopics { get; } = [];
 
         /// <summary>The subject of its first encoded value.</summary>
         public string? Subject { get; set; }

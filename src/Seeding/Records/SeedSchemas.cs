@@ -19,7 +19,6 @@ internal sealed class SeedSchemas : ISeedSource
     private const int MaxNamed = 10;
 
     private readonly ILookup<string, SeedFile> _bySubject;
-    private readonly ILookup<string, SeedFile> _byLooseName;
     private readonly Dictionary<string, Choice> _chosen = [];
     private readonly States.SchemaSource _states;
     private readonly SeedContext _context;
@@ -31,7 +30,6 @@ internal sealed class SeedSchemas : ISeedSource
         IEnumerable<SeedFile> files, States.SchemaSource states, SeedContext context, Func<string, IEnumerable<string>> list)
     {
         _bySubject = files.ToLookup(SubjectOf);
-        _byLooseName = _bySubject.SelectMany(group => group).ToLookup(file => LooseNameOf(SubjectOf(file)));
         _states = states;
         _context = context;
         _list = list;
@@ -43,9 +41,6 @@ internal sealed class SeedSchemas : ISeedSource
     public RemoteSchemas Registered => Registry.Schemas;
 
     private Scratch Registry => _scratch ??= CreateScratch(new SchemaSet());
-
-    /// <summary>The schema file with a name like the topic's, such as <c>PageView.avsc</c> for <c>page-views</c>.</summary>
-    public string? FileResembling(RecordTopic topic) => _byLooseName[LooseNameOf(topic.ValueSubject)].FirstOrDefault()?.Path;
 
     public bool HasFile(string subject) => _bySubject.Contains(subject);
 
@@ -73,7 +68,7 @@ internal sealed class SeedSchemas : ISeedSource
     }
 
     /// <summary>Whether the broker, a state or another file's entry gives a subject a schema.</summary>
-    public bool WillHave(string subject, SeedTarget target, CancellationToken cancellation)
+    public bool WillHave(string subject, SeedTarget? target, CancellationToken cancellation)
     {
         try
         {
@@ -112,7 +107,7 @@ internal sealed class SeedSchemas : ISeedSource
     }
 
     /// <inheritdoc/>
-    public void Compare(SeedTarget target, CancellationToken cancellation)
+    public void Compare(SeedTarget? target, CancellationToken cancellation)
     {
         _scratch = _chosen.Count == 0 ? null : CreateScratch(_states.Predict(target, cancellation));
         foreach ((string subject, Choice choice) in _chosen.ToList())
@@ -139,9 +134,6 @@ internal sealed class SeedSchemas : ISeedSource
     private static bool NamesSubject(SeedFile file) => NameOf(file).Split('-') is [_, .., "key" or "value"];
 
     private static string SubjectOf(SeedFile file) => NamesSubject(file) ? NameOf(file) : WireFormat.SubjectOf(NameOf(file), isKey: false);
-
-    private static string LooseNameOf(string subject) =>
-        string.Concat(subject.ToLowerInvariant().Replace("s-value", "value", StringComparison.Ordinal).Where(char.IsLetterOrDigit));
 
     private void Add(string subject, Choice choice)
     {

@@ -24,7 +24,7 @@ internal sealed class SeedWriteTarget(RecordTopic topic, DeclaredFile entry, See
     /// <summary>The first subject that a value has needed.</summary>
     public string? UsedSubject { get; private set; }
 
-    public override bool HasSchemaFile(bool isKey) => schemas.HasFile(SubjectOf(isKey));
+    public bool HasSchemaFile(bool isKey) => schemas.HasFile(SubjectOf(isKey));
 
     public override TopicFormat Decide(bool isKey, FormatChoice choice)
     {

@@ -9,8 +9,8 @@ public interface ISeedSource
     /// <summary>Every topic that it may create. The missing ones are marked first, and deleted again if the start fails or is killed.</summary>
     IEnumerable<string> Topics { get; }
 
-    /// <summary>Refuses files that contradict what the brokers have. It runs before the first change.</summary>
-    void Compare(SeedTarget target, CancellationToken cancellation)
+    /// <summary>Refuses files that contradict what the brokers have. It runs before the first change. A dry run has no brokers, and assumes empty ones.</summary>
+    void Compare(SeedTarget? target, CancellationToken cancellation)
     {
     }
 

@@ -14,8 +14,12 @@ internal sealed class SeedFiles
     /// <summary>The most files of one start.</summary>
     public const int MaxFiles = 100_000;
 
+    private const string LoadedKinds = "Only declarations (.yaml, .yml, .json), records (.json, .jsonl, .csv, .tsv), schemas (.avsc, .proto) "
+        + "and states (.tar) are loaded, and what a declaration lists under files";
+
     private readonly HashSet<string> _seen = [];
     private readonly List<string> _ignored = [];
+    private readonly List<string> _unknown;
     private readonly string? _scriptFolder;
 
     /// <param name="paths">The files and folders.</param>
@@ -42,6 +46,8 @@ internal sealed class SeedFiles
             Add(path);
         }
 
+        // A file that the user names is no bystander in a folder.
+        _unknown = _ignored.FindAll(path => named.Contains(Path.GetFullPath(path)));
         MarkOptional(named);
     }
 
@@ -49,10 +55,7 @@ internal sealed class SeedFiles
 
     /// <summary>One line about all that is not loaded; null if there is nothing.</summary>
     public string? Warning => _ignored.Count == 0 ? null
-        : $"Not loaded: {SeedText.List(_ignored, max: 10)}. "
-            + "Only declarations (.yaml, .yml, .json), records (.json, .jsonl, .csv, .tsv), schemas (.avsc, .proto) and states (.tar) "
-            + "are loaded, and what a declaration lists under files. "
-            + "The broker itself runs no scripts, and a subfolder needs its own --from";
+        : $"Not loaded: {SeedText.List(_ignored, max: 10)}. {LoadedKinds}. The broker itself runs no scripts, and a subfolder needs its own --from";
 
     public static Stream Open(string path)
     {
@@ -77,6 +80,11 @@ internal sealed class SeedFiles
         HashSet<string> named = [.. entries.Keys, .. schemas];
         HashSet<string> folders = [.. named.Select(path => Path.GetDirectoryName(path) + Path.DirectorySeparatorChar)];
         _ignored.RemoveAll(path => named.Contains(Path.GetFullPath(path)) || folders.Contains(Path.GetFullPath(path)));
+        if (_unknown.Find(path => !named.Contains(Path.GetFullPath(path))) is { } unknown)
+        {
+            throw SeedException.At(unknown, 0, $"this kind of file cannot be loaded. {LoadedKinds}");
+        }
+
         Found.RemoveAll(file => entries.ContainsKey(Path.GetFullPath(file.Path)));
         Found.RemoveAll(file => file.Kind == SeedKind.Records && schemas.Contains(Path.GetFullPath(file.Path)));
         foreach (DeclaredFile entry in entries.Values.Where(entry => !entry.IsSkipped))

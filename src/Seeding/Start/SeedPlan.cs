@@ -120,6 +120,19 @@ public sealed class SeedPlan
         }
     }
 
+    /// <summary>After <see cref="Check"/>, refuses what a start with empty brokers would refuse before its first change.</summary>
+    public void Preview(CancellationToken cancellation)
+    {
+        try
+        {
+            _sources.ForEach(source => source.Compare(target: null, cancellation));
+        }
+        catch (Exception e) when (e is SeedException or IOException)
+        {
+            throw new BrokerStartException(e.Message, e);
+        }
+    }
+
     /// <summary>After <see cref="Check"/>, says what each file would do to an empty broker.</summary>
     public IEnumerable<string> Describe() => _files.Found
         .Where(file => file.Kind != SeedKind.Records)

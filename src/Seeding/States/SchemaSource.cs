@@ -72,18 +72,25 @@ internal sealed class SchemaSource : ISeedSource
     }
 
     /// <inheritdoc/>
-    public void Compare(SeedTarget target, CancellationToken cancellation) => Merge(target, _ => { }, cancellation);
+    public void Compare(SeedTarget? target, CancellationToken cancellation)
+    {
+        // The constructor has compared the states with each other.
+        if (target is not null)
+        {
+            Merge(target, _ => { }, cancellation);
+        }
+    }
 
     /// <inheritdoc/>
     public Task FinishAsync(SeedTarget target, CancellationToken cancellation) =>
         SchemasLog.AppendAsync(target, Merge(target, target.Context.LeaveOut, cancellation), cancellation);
 
     /// <summary>A copy of the schemas that the broker will have after <see cref="FinishAsync"/>.</summary>
-    public SchemaSet Predict(SeedTarget target, CancellationToken cancellation)
+    public SchemaSet Predict(SeedTarget? target, CancellationToken cancellation)
     {
-        bool isFilledByState = _states.Count > 0 && target.IsNew(SchemasTopic.Name);
-        SchemaSet schemas = isFilledByState ? _states[0].CopySchemas(cancellation) : SchemasLog.Read(target);
-        foreach (StateSource state in _states.Where(state => NeedsMerge(state, target)))
+        bool isFilledByState = _states.Count > 0 && target?.IsNew(SchemasTopic.Name) != false;
+        SchemaSet schemas = isFilledByState ? _states[0].CopySchemas(cancellation) : target is null ? new SchemaSet() : SchemasLog.Read(target);
+        foreach (StateSource state in target is null ? _states.Skip(1) : _states.Where(state => NeedsMerge(state, target)))
         {
             Add(schemas, state, _ => { }, cancellation);
         }

@@ -25,6 +25,7 @@ internal static class SeedDryRun
         using (var log = new LineLoggerProvider(output, HostMachine.Time, new LoggerLevels(LogLevel.Information)))
         {
             plan.Check(HostMachine.Time, log.CreateLogger<SeedPlan>(), CancellationToken.None);
+            plan.Preview(CancellationToken.None);
         }
 
         foreach (string line in plan.Describe())

@@ -43,6 +43,9 @@ public sealed class Command
     /// <summary>The options, without <c>--help</c>, <c>--version</c> and <c>--strict</c>.</summary>
     public IReadOnlyList<Option> Options { get; init; } = [];
 
+    /// <summary>Whether <c>--strict</c> could change nothing, so that it is refused.</summary>
+    public bool LacksStrict { get; init; }
+
     /// <summary>The subcommands.</summary>
     public IReadOnlyList<Command> Subcommands { get; init; } = [];
 
@@ -127,7 +130,7 @@ public sealed class Command
     {
         List<Option> options = subcommand is null ? [.. Options] : [.. subcommand.Options, .. Options.Where(option => option.IsAddition)];
         bool isTool = Run is not null || Subcommands.Count > 0;
-        if (isTool && !options.Exists(option => option.Name == "strict"))
+        if (isTool && !LacksStrict && !options.Exists(option => option.Name == "strict"))
         {
             options.Add(IsOwn ? Option.Strict().Unlisted() : Option.Strict());
         }

@@ -20,14 +20,11 @@ internal sealed class SendInput
     private readonly WriteOptions _options;
     private readonly SendTarget _target;
     private readonly WriteWarnings _warnings;
-    private readonly TombstonePlacement _tombstones;
-    private readonly SingleKeyCheck _singleKey;
     private readonly TimeText _times;
     private readonly LineFormat? _keyedLines;
     private readonly string? _path;
     private readonly bool _isTombstone;
-    private bool _canReadAgain;
-    private SampleCycle? _samples;
+    private bool? _hasValueSchema;
 
     /// <summary>The template has what the options give to every record.</summary>
     public SendInput(ToolRun run, RecordSender sender, ProducerRecord template, WriteOptions options, SendTarget target)
@@ -42,13 +39,7 @@ internal sealed class SendInput
         _isTombstone = run.Arguments.Has("tombstone");
         _times = new TimeText(nowMs);
         _warnings = new WriteWarnings(Warn, options.File.Spell) { Inform = Inform, Allowed = options.Allowed };
-        _tombstones = new TombstonePlacement(sender.Client, sender.Topic, run.Time, _warnings, run.Interrupted)
-        {
-            Flush = sender.FlushAsync,
-            Partitioner = options.Partitioner,
-        };
-        _singleKey = new SingleKeyCheck(sender.Topic, options.Partitioner, IsCompactedAsync);
-        Plan = new WritePlan(target, options, _warnings, nowMs, ReadAgain);
+        Plan = new WritePlan(target, options, _warnings, nowMs, run.Interrupted);
         IsDryRun = run.Arguments.Has("dry-run");
         if (options.File.KeySeparator is { } separator)
         {
@@ -72,19 +63,27 @@ internal sealed class SendInput
 
     public bool Repeats => Load is { Plan.Repeats: true };
 
+    private bool HasValueSchema => _hasValueSchema ??= new TopicLookup(_target, isKey: false, _options).Format.Schema is not null;
+
     private string? Name => _path == SendOptions.StandardInput ? "standard input" : _path;
 
     /// <summary>A blank line is no value in JSON or as a number, and has no key for a schema.</summary>
     private bool TakesBlankLines => _options.Value.Format switch
     {
         PayloadFormat.Text or PayloadFormat.Hex => !_target.EnforcesSchemas || (_keyedLines is null && !_isTombstone),
-        PayloadFormat.Auto => !_target.EnforcesSchemas,
+        PayloadFormat.Auto => !_target.EnforcesSchemas && !HasValueSchema,
         _ => false,
     };
 
-    /// <summary>Reports a wrong schema file before the user types a line, and also if no line follows.</summary>
-    public void CheckSchemaFile()
+    /// <summary>Prepares for records that are sent as they arrive. A wrong schema file is reported before the first line, and also without one.</summary>
+    public void BeginPipe()
     {
+        _target.IsStreamed = true;
+        if (!IsDryRun)
+        {
+            _target.BeginWriting();
+        }
+
         if (_run.Arguments.Has("schema"))
         {
             _target.GivenSchema(NewRecord(1), isKey: false);
@@ -93,80 +92,73 @@ internal sealed class SendInput
 
     /// <summary>Sends a file or the arguments, after it has checked them all. A pipe can be read only once.</summary>
     /// <exception cref="ToolException">The file or a record is invalid.</exception>
-    public void SendAll(Action<ProducerRecord> send, CancellationToken cancellation)
+    public void SendAll(Action<ProducerRecord> send, CancellationToken cancellation) => Run(() =>
+    {
+        Stream? file = Open();
+        bool isPipe = _path == SendOptions.StandardInput || file is { CanSeek: false };
+        UsageException.ThrowIf(Repeats && (isPipe || IsLines), "--count and --duration cannot repeat a pipe. Give a VALUE or --file FILE.");
+        if (isPipe)
+        {
+            SendPipe(Read(file, cancellation), UnlessDryRun(send));
+            return;
+        }
+
+        SampleCycle? samples = Repeats ? ReadSamples(file, Load!.Plan.Keys, cancellation) : null;
+        if (samples is not null)
+        {
+            ExpectOutputs(samples, Load!);
+        }
+
+        Plan.Check(samples is null ? Read(file, cancellation) : CopyEach(samples));
+        if (IsDryRun)
+        {
+            return;
+        }
+
+        foreach (ProducerRecord record in Plan.Write(samples is null ? Read(Open(), cancellation) : Repeat(samples)))
+        {
+            send(record);
+        }
+    });
+
+    /// <exception cref="ToolException">The line is invalid.</exception>
+    public void SendLine(ReadOnlyMemory<byte> line, long number, Action<ProducerRecord> send) => Run(() =>
+    {
+        if (RecordSerializer.HasText(line) || TakesBlankLines)
+        {
+            RecordLine record = RecordOf(line, number);
+            ApplyTemplate(record);
+            Plan.Pass(record, UnlessDryRun(send));
+        }
+    });
+
+    /// <exception cref="ToolException">The lines have left a doubt.</exception>
+    public void EndLines(Action<ProducerRecord> send) => Run(() => Plan.Flush(UnlessDryRun(send)));
+
+    private void SendPipe(IEnumerable<RecordLine> records, Action<ProducerRecord> send)
+    {
+        BeginPipe();
+        foreach (RecordLine record in records)
+        {
+            Plan.Pass(record, send);
+        }
+
+        Plan.Flush(send);
+    }
+
+    private Action<ProducerRecord> UnlessDryRun(Action<ProducerRecord> send) => IsDryRun ? Discard : send;
+
+    private void Run(Action step)
     {
         try
         {
-            Stream? file = Open();
-            bool isPipe = _path == SendOptions.StandardInput || file is { CanSeek: false };
-            _canReadAgain = !isPipe;
-            _target.IsStreamed = isPipe && !IsDryRun;
-            _singleKey.HasSecondPass = !isPipe;
-            if (Repeats)
-            {
-                UsageException.ThrowIf(isPipe || IsLines, "--count and --duration cannot repeat a pipe. Give a VALUE or --file FILE.");
-                _samples = ReadSamples(file, Load!.Plan.Keys, cancellation);
-                ExpectOutputs(_samples, Load);
-            }
-
-            IEnumerable<RecordLine> firstPass = _samples is null ? Read(file, _warnings, cancellation) : CopyEach(_samples);
-            foreach (RecordLine record in firstPass.Where(Plan.Add))
-            {
-                Take(record, _target.IsStreamed ? send : null);
-            }
-
-            Complete();
-            if (isPipe || IsDryRun)
-            {
-                return;
-            }
-
-            IEnumerable<RecordLine> secondPass = _samples is null ? Read(Open(), _warnings, cancellation) : Repeat(_samples);
-            foreach (RecordLine record in secondPass.Where(Plan.Prepare))
-            {
-                send(_tombstones.Place(_singleKey.Place(record)));
-            }
+            step();
         }
         catch (Exception e) when (e is LineException or IOException or RegistryClientException)
         {
             throw Describe(e);
         }
     }
-
-    /// <exception cref="ToolException">The line is invalid.</exception>
-    public void SendLine(ReadOnlyMemory<byte> line, long number, Action<ProducerRecord> send)
-    {
-        if (!TakesBlankLines && !RecordSerializer.HasText(line))
-        {
-            return;
-        }
-
-        try
-        {
-            RecordLine record = RecordOf(line, number);
-            ApplyTemplate(record);
-            Plan.Add(record);
-            Take(record, IsDryRun ? null : send);
-        }
-        catch (Exception e) when (e is LineException or RegistryClientException)
-        {
-            throw Describe(e);
-        }
-    }
-
-    /// <summary>Ends the first pass.</summary>
-    public void Complete()
-    {
-        Plan.Complete();
-        _tombstones.Complete();
-        if (Load is null && !_sender.IsRoundRobin)
-        {
-            _singleKey.CompleteAsync(_sender.Client, _run.Time, _warnings, _run.Interrupted).GetAwaiter().GetResult();
-        }
-    }
-
-    private async Task<bool> IsCompactedAsync(CancellationToken cancellation) =>
-        (await TopicRules.ReadAsync(_sender.Client, _sender.Topic, cancellation)).IsCompacted;
 
     private string PlaceOf(long line) => IsFile ? $"{Name}:{line}" : $"line {line}";
 
@@ -185,24 +177,6 @@ internal sealed class SendInput
         _run.Error.WriteLine($"compat send: {PlaceOf(line)}: warning: {OutputWriter.Escape(text)}");
     }
 
-    /// <summary>Sends a record of the first pass, or notes it for the second.</summary>
-    private void Take(RecordLine record, Action<ProducerRecord>? send)
-    {
-        _singleKey.Add(record);
-        if (send is not null)
-        {
-            send(_tombstones.Place(record));
-            return;
-        }
-
-        _tombstones.Expect(record);
-        long size = RecordSender.SizeOf(record.ToRecord(_sender.Topic));
-        if (size > _sender.MaxLineBytes)
-        {
-            throw new LineException(record.Line, $"The record needs {size} bytes, and max.request.size allows {_sender.MaxLineBytes}.");
-        }
-    }
-
     private Stream? Open() => _path switch
     {
         null => null,
@@ -210,25 +184,15 @@ internal sealed class SendInput
         _ => _run.Files.OpenRead(_path),
     };
 
-    private IEnumerable<RecordLine> ReadAgain()
-    {
-        if (_samples is not null)
-        {
-            return CopyEach(_samples);
-        }
-
-        return _canReadAgain ? Read(Open(), WriteWarnings.Silent(), _run.Interrupted) : [];
-    }
-
     private SampleCycle ReadSamples(Stream? file, int? keys, CancellationToken cancellation)
     {
         var samples = new SampleCycle(_run.Context.CreateRandom(), keys ?? SampleCycle.DefaultKeys);
         Stream? marked = file is null ? null : samples.Mark(file, _options.File.Format);
-        foreach (RecordLine record in Read(marked, _warnings, cancellation))
+        foreach (RecordLine record in Read(marked, cancellation))
         {
             if (record.IsVoid)
             {
-                _warnings.Add(record.Line, WritePlan.SkippedWarning);
+                _warnings.Note(WritePlan.SkippedNote);
                 continue;
             }
 
@@ -261,6 +225,10 @@ internal sealed class SendInput
         load.ExpectOutputsAsync(samples, text).GetAwaiter().GetResult();
     }
 
+    private static void Discard(ProducerRecord record)
+    {
+    }
+
     private static IEnumerable<RecordLine> CopyEach(SampleCycle samples) =>
         Enumerable.Range(0, samples.Count).Select(number => samples.Copy(number));
 
@@ -272,9 +240,9 @@ internal sealed class SendInput
         }
     }
 
-    private IEnumerable<RecordLine> Read(Stream? file, WriteWarnings warnings, CancellationToken cancellation)
+    private IEnumerable<RecordLine> Read(Stream? file, CancellationToken cancellation)
     {
-        foreach (RecordLine record in file is null ? ReadArguments() : _options.ReadRecords(file, _times, warnings))
+        foreach (RecordLine record in file is null ? ReadArguments() : _options.ReadRecords(file, _times, _warnings))
         {
             cancellation.ThrowIfCancellationRequested();
             ApplyTemplate(record);
@@ -287,8 +255,7 @@ internal sealed class SendInput
         ? [NewRecord(1)]
         : _run.Arguments.Words.Skip(1).Select((word, index) => RecordOf(Encoding.UTF8.GetBytes(word), index + 1));
 
-    /// <summary>A typed value states its own bytes, unless the user asks for a schema.</summary>
-    private RecordLine NewRecord(long number) => new() { Line = number, IsEvent = _target.EnforcesSchemas, Value = { IsJson = true } };
+    private static RecordLine NewRecord(long number) => new() { Line = number, IsEvent = true };
 
     private RecordLine RecordOf(ReadOnlyMemory<byte> text, long number)
     {
@@ -301,6 +268,7 @@ internal sealed class SendInput
         {
             record.Key.Bytes = split.Key;
             record.Value.Bytes = split.Value;
+            RecordDoubts.CheckPrintedKey(record, _warnings);
         }
         else
         {

@@ -1,3 +1,4 @@
+using Compat.Client.Cluster;
 using Compat.Operations.Records;
 using Compat.Operations.Sending;
 using Compat.Operations.Values;
@@ -15,10 +16,11 @@ namespace Compat.Tools.Producing;
 internal sealed class SendTarget(ToolRun run, Dictionary<string, string> properties, WriteOptions options, RecordSender sender)
     : WriteTarget(sender.Topic, PolicyOf(run.Arguments, options))
 {
-    private readonly bool _isDryRun = run.Arguments.Has("dry-run");
     private readonly bool _hasSchemaFile = run.Arguments.Has("schema");
     private readonly bool _hasKeySchemaFile = run.Arguments.Has("key-schema");
     private readonly Dictionary<bool, WriterSchema?> _given = [];
+    private readonly Dictionary<bool, string> _checkedTexts = [];
+    private bool _isWriting;
     private Lazy<RemoteSchemas?>? _unasked;
 
     /// <summary>Whether records are sent as they arrive. Set it before the first one.</summary>
@@ -31,6 +33,23 @@ internal sealed class SendTarget(ToolRun run, Dictionary<string, string> propert
     public override RemoteSchemas? RegistryOfIds => EnforcesSchemas ? Registry : (_unasked ??= new(FindUnaskedRegistry)).Value;
 
     public bool EnforcesSchemas => Policy.EnforcesSchemas;
+
+    public override KafkaClient? KeyReader => sender.IsRoundRobin ? null : sender.Client;
+
+    public override void Check(RecordLine record)
+    {
+        // The sender of a pipe counts such a record as failed.
+        if (!(IsStreamed && _isWriting) && RecordSender.SizeOf(record.ToRecord(Topic)) is var size && size > sender.MaxLineBytes)
+        {
+            throw new LineException(record.Line, $"The record needs {size} bytes, and max.request.size allows {sender.MaxLineBytes}.");
+        }
+    }
+
+    public override void BeginWriting()
+    {
+        _isWriting = true;
+        _given.Clear();
+    }
 
     public override TopicFormat Decide(bool isKey, FormatChoice choice)
     {
@@ -60,7 +79,7 @@ internal sealed class SendTarget(ToolRun run, Dictionary<string, string> propert
         return schema;
     }
 
-    public override string? WarnOfUnknownRegistry()
+    public override string? FindUnreachableSchema()
     {
         // Stored records show the format themselves.
         if (RegistryOfIds is not null || HasSampledRecords)
@@ -70,7 +89,7 @@ internal sealed class SendTarget(ToolRun run, Dictionary<string, string> propert
 
         string subject = WireFormat.SubjectOf(Topic, isKey: false);
         return StoredSubjects.ContainsAsync(sender.Client, subject, run.Interrupted).GetAwaiter().GetResult()
-            ? $"The value is stored as written, although a schema was registered for {subject}. To encode it, use --registry URL."
+            ? $"A schema was registered for {subject}. To encode the values with it, use --registry URL."
             : null;
     }
 
@@ -88,10 +107,11 @@ internal sealed class SendTarget(ToolRun run, Dictionary<string, string> propert
     private static bool NeedsValueSchema(ParsedArguments arguments, WriteOptions options) =>
         arguments.Count("registry", "schema", "schema-type") > 0 || options.Key.Format.NeedsSchema() || options.Value.Format.NeedsSchema();
 
-    /// <summary>The broker judges single values itself, so they need no further requests.</summary>
+    /// <summary>The broker judges a single value or typed lines itself, so they need no further requests.</summary>
     private TopicRules ReadRules()
     {
-        if (SendOptions.FileOf(run.Arguments) is null && !_isDryRun)
+        ParsedArguments arguments = run.Arguments;
+        if (SendOptions.FileOf(arguments) is null && arguments.Words.Count <= 2 && arguments.Count("dry-run", "schema", "key-schema") == 0)
         {
             return new TopicRules();
         }
@@ -160,27 +180,43 @@ internal sealed class SendTarget(ToolRun run, Dictionary<string, string> propert
             return null;
         }
 
-        // Reading a schema file registers its imports, so a dry run has a registry in memory.
+        // Reading a schema file registers its imports, so the check has a registry in memory.
         string? path = all.GetValueOrDefault($"{side}.schema.file");
-        bool isOffline = _isDryRun && path is not null && settings.Registers && !all.ContainsKey($"{side}.refs");
+        bool isNew = path is not null && settings.Registers;
+        bool isOffline = !_isWriting && isNew && !all.ContainsKey($"{side}.refs");
         RemoteSchemas registry = isOffline
             ? new(new RegistryClient(new OfflineRegistry(new SchemaSet(), new RegistryOptions())), run.Time)
             : Registry;
+        if (_checkedTexts.TryGetValue(isKey, out string? text))
+        {
+            all[$"{side}.schema"] = text;
+        }
+
         SchemaType type = TypeOf(path ?? run.Arguments.Text("schema") ?? all.GetValueOrDefault("value.schema.file"));
         bool isOptional = isKey && choice is { Format: PayloadFormat.Auto, Subject: null };
-        SchemaSerializer? serializer = RecordSerializer.Create(run, settings, type, registry, Topic, isOptional);
-        if (choice.Format == PayloadFormat.Unprefixed && !_isDryRun)
+        if (RecordSerializer.Create(run, settings, type, registry, Topic, isOptional) is not { } serializer)
+        {
+            return null;
+        }
+
+        if (isNew && (!_isWriting || IsStreamed))
+        {
+            serializer.CheckRegistration(Registry);
+        }
+
+        if (isNew && serializer.Source.References.Count == 0)
+        {
+            // The file may be a pipe, which gives its text only once.
+            _checkedTexts[isKey] = serializer.Source.Text;
+        }
+
+        if (choice.Format == PayloadFormat.Unprefixed && _isWriting)
         {
             // Such records need no id, but readers need the schema.
-            serializer?.EnsureRegistered();
+            serializer.EnsureRegistered();
         }
 
-        if (_isDryRun && path is not null && settings.Registers)
-        {
-            serializer?.CheckRegistration(Registry.Client);
-        }
-
-        return serializer?.ToWriterSchema(_isDryRun);
+        return serializer.ToWriterSchema(registers: _isWriting);
     }
 
     /// <summary>A file with another ending may be a pipe, whose text the serializer could not read again.</summary>

@@ -42,7 +42,7 @@ internal sealed class SendTool(ToolRun run, RecordSender sender, ProducerRecord 
             PartitionerOption.Declare().Excludes("partition"),
             Option.Flag("tombstone", "send null values, which delete keys in a compacted topic: one for --key, or else one for each VALUE or line as the key")
                 .Excludes("key-separator"),
-            RegistrySetup.RegistryOption("values are JSON, and are encoded with the topic's latest schema; so are keys, if the topic has a key schema"),
+            RegistrySetup.RegistryOption("the topic must have a schema, with which the values are encoded; so are keys, if it has a key schema"),
             Option.Value("schema", "FILE", "register this schema for the values, and encode them with it; implies --registry").Excludes("tombstone"),
             Option.Value("key-schema", "FILE", "the same for keys"),
             SchemaTypeOption.Declare(),
@@ -215,7 +215,7 @@ internal sealed class SendTool(ToolRun run, RecordSender sender, ProducerRecord 
 
     private async Task SendLinesAsync()
     {
-        input.CheckSchemaFile();
+        input.BeginPipe();
         if (run.Context.InputIsTerminal)
         {
             string item = run.Arguments.Has("tombstone") ? "key" : "value";
@@ -228,7 +228,7 @@ internal sealed class SendTool(ToolRun run, RecordSender sender, ProducerRecord 
             SendAsync(record).GetAwaiter().GetResult();
         };
         await new LineReader(new MarkedTextStream(run.Context.Input), sender.MaxLineBytes, SendLine, Refuse).ReadAsync(stop.Token);
-        input.Complete();
+        await LineReader.RunOnThread(() => input.EndLines(send));
         _hasReadAll = true;
 
         void SendLine(ReadOnlyMemory<byte> line)
@@ -252,6 +252,7 @@ internal sealed class SendTool(ToolRun run, RecordSender sender, ProducerRecord 
             ["topic"] = template.Topic,
             ["count"] = count,
             ["skipped"] = plan.Skipped,
+            ["partitions"] = plan.Partitions.ToDictionary(each => $"{each.Key}", each => each.Value),
             ["plan"] = string.Join(' ', sentences),
             ["warnings"] = input.Warnings,
         });

@@ -22,6 +22,7 @@ internal static class PullTool
     {
         Words = "TOPIC...",
         FinishesAfterInterrupt = true,
+        LacksStrict = true,
         Options =
         [
             Option.Value("to", "FILE", $"the file to write, ending with {StateWriter.Endings}"),
@@ -55,12 +56,6 @@ internal static class PullTool
         properties["client.id"] = arguments.Properties("command-property").GetValueOrDefault("client.id", "compat-pull");
         PullOptions options = PullArguments.OptionsOf(run, properties);
         var report = new PullReport(run);
-        SearchOptions.WarnOfJoinedWords(arguments, report.Warn);
-        foreach (string boundary in options.Selection.Filters.SelectMany(filter => filter.DateBoundaries).Distinct())
-        {
-            report.Warn(boundary);
-        }
-
         try
         {
             var context = new PullContext(run.Time, report.Warn, AllowOption.Read(arguments, FindingKind.Partial), run.Interrupted);
@@ -88,11 +83,6 @@ internal static class PullTool
             if (options.Selection.Last != 0 && !hasMatch)
             {
                 SearchOptions.ExplainNoMatch(options.Selection, line => run.Out.WriteLine(line));
-            }
-
-            foreach (string warning in options.Selection.Warnings(hasMatch))
-            {
-                report.Warn(warning);
             }
 
             if (!context.IsPartial)

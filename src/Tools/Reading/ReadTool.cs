@@ -66,7 +66,6 @@ internal static class ReadTool
         long? last = CountOf(arguments, "last");
         (int? partition, long? offset) = PlaceOf(arguments);
         Selection selection = SearchOptions.Of(arguments) with { Since = TimeOf(run, "since"), Before = TimeOf(run, end), FirstOffset = offset ?? 0 };
-        SearchOptions.WarnOfJoinedWords(arguments, Warn);
 
         var options = new ConsumerOptions(new ClientSettings(properties), run.Warn);
         bool isIncomplete = false;
@@ -105,8 +104,15 @@ internal static class ReadTool
 
         Dictionary<string, long> delayed = await DelayedRecords.CountAsync(client, ends.Offsets, run.Interrupted);
         var ranges = new TopicRanges(client, options.Reader, watch, selection, topics, run.Interrupted);
+        bool endsAtTransaction = options.Reader.ReadCommitted && !arguments.Has("follow");
+        if (endsAtTransaction && selection.IsSearch)
+        {
+            await OpenTransactions.WaitAsync(client, ends.Offsets, run.Interrupted);
+        }
+
         await ranges.SelectAsync([.. partitions.Except(skipped)]);
-        if (options.Reader.ReadCommitted && OpenTransactions.DescribeHidden(ends.Offsets, ranges.EndOf) is { } blocked && !arguments.Has("follow"))
+        string? blocked = endsAtTransaction ? OpenTransactions.DescribeHidden(ends.Offsets, ranges.EndOf) : null;
+        if (blocked is not null)
         {
             Warn(blocked);
         }
@@ -132,9 +138,9 @@ internal static class ReadTool
             SearchOptions.ExplainNoMatch(selection, line => run.Error.WriteLine(line));
         }
 
-        foreach (string warning in selection.Warnings(ranges.HasMatch))
+        if (selection.FindEmptyFilter() is { } empty)
         {
-            Warn(warning);
+            Warn(empty);
         }
 
         if (!run.Out.IsClosed && await watch.FindChangeAsync() is { } change)
@@ -164,7 +170,8 @@ internal static class ReadTool
             ReportGap(OutputWriter.Escape($"{unknown} {AllowedFindings.OptOut(FindingKind.UnknownName)}"));
         }
 
-        if (exitCode == 0 && !allowed.Contains(FindingKind.Partial) && topics.Values.Any(topic => topic.IsSearchIncomplete))
+        bool mayMissMatches = topics.Values.Any(topic => topic.IsSearchIncomplete) || (blocked is not null && selection.IsSearch && !printer.IsDone);
+        if (exitCode == 0 && !allowed.Contains(FindingKind.Partial) && mayMissMatches)
         {
             Warn($"the search has not seen the content of every record. {AllowedFindings.OptOut(FindingKind.Partial)}");
             exitCode = AllowOption.PartialExitCode;
@@ -292,11 +299,6 @@ internal static class ReadTool
 
         long ms = new TimeText(run.Time.GetUtcNow().ToUnixTimeMilliseconds()).ParseBound(text) ?? throw UsageException.BadValue(
             option, "an age such as 15m, a time such as 2026-01-31T12:00, or milliseconds since 1970", text);
-        if (TimeText.WrongUnitOf(ms) is { } warning)
-        {
-            run.Error.WriteLine($"--{option}: {warning}");
-        }
-
-        return ms;
+        return TimeText.WrongUnitOf(ms) is { } unit && ms != long.MaxValue ? throw new UsageException($"--{option}: {unit}") : ms;
     }
 }

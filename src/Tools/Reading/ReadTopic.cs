@@ -110,7 +110,7 @@ internal sealed class ReadTopic
     private void SuggestRegistry(in Record record, bool isShown)
     {
         bool isInValue = (isShown || _text.Value.WasRead) && SeemsToNameSchema(record.Value);
-        _lacksRegistry = isInValue || (_text.Key.WasRead && SeemsToNameSchema(record.Key));
+        _lacksRegistry = isInValue || (_text.Key.WasRead && SeemsToNameSchema(record.Key) && record.Key.Length != sizeof(long));
         if (_lacksRegistry)
         {
             Warn("some records seem to name a schema. With --registry, they are searched and printed as JSON.");

@@ -32,19 +32,6 @@ internal static class SearchOptions
         }
     }
 
-    /// <summary>Names each exclusion whose words became one value. It selects more than separate terms, so no empty result shows a mistake.</summary>
-    public static void WarnOfJoinedWords(ParsedArguments arguments, Action<string> warn)
-    {
-        foreach (string text in arguments.All("where"))
-        {
-            bool excludes = text.StartsWith('-') || text.Contains("!=", StringComparison.Ordinal);
-            if (excludes && WithQuotes(text) != text)
-            {
-                warn($"The filter is read as one term, {WithQuotes(text)}. For several terms, repeat --where.");
-            }
-        }
-    }
-
     private static (byte[] Name, byte[]? Value) HeaderOf(string text)
     {
         string[] parts = text.Split('=', 2);
@@ -58,6 +45,12 @@ internal static class SearchOptions
     {
         bool lacksQuotes = text.Split('=') is [var name, var value]
             && !name.Contains(' ') && value.Trim().Contains(' ') && !value.AsSpan().ContainsAny("\"\\<>:");
-        return lacksQuotes ? text.Replace("=", "=\"", StringComparison.Ordinal) + '"' : text;
+        string quoted = lacksQuotes ? text.Replace("=", "=\"", StringComparison.Ordinal) + '"' : text;
+
+        // As one term, an exclusion selects more than as several, so no empty result would show a mistake.
+        UsageException.ThrowIf(
+            lacksQuotes && (text.StartsWith('-') || text.Contains("!=", StringComparison.Ordinal)),
+            $"The filter may be one term or several. For one, write --where '{quoted}'. For several, repeat --where.");
+        return quoted;
     }
 }

@@ -43,10 +43,12 @@ internal static class RedriveTool
             Option.Value("value-as", "ENCODING", $"what that place holds: {LetterEnvelope.Encodings}; a JSON string needs it"),
             Option.Value("key-from", "PLACE", "the place of the original key"),
             Option.Value("key-as", "ENCODING", "what that place holds, as for --value-as"),
+            Option.Value("headers-from", "FIELD", "the field with the original headers: an object, or a list of names and values"),
+            Option.Value("headers-as", "ENCODING", "what the values of those headers hold, as for --value-as"),
             PartitionerOption.Declare(),
             Option.Flag("copies", "send Spring's dead letters, which may lack data, instead of the originals"),
             Option.Value("drop-header", "NAME", "remove this header, such as a count of attempts; NAME may end in *").Repeated(),
-            AllowOption.Declare(FindingKind.Compacted, FindingKind.ExpiringProgress, FindingKind.Partial, FindingKind.UnknownName, FindingKind.WrongSerializer),
+            AllowOption.Declare(FindingKind.AlteredData, FindingKind.Compacted, FindingKind.ExpiringProgress, FindingKind.Partial, FindingKind.UnknownName, FindingKind.WrongSerializer),
             Option.Flag("allow-compacted", "also send to compacted topics, where an old value replaces a newer one"),
             Option.Value("source", "TOPIC", "only records from this topic"),
             Option.Value("partition", "N", "only records from this partition of it"),
@@ -55,7 +57,7 @@ internal static class RedriveTool
             Option.Value("reason", "TEXT", "only dead letters whose reason contains TEXT, such as \"rejected\""),
             .. TimeOptions.Range("dead letters"),
             .. SearchOptions.Declare("dead letters"),
-            RegistrySetup.RegistryOption("read Avro and Protobuf for --key, --where and --dry-run"),
+            RegistrySetup.RegistryOption("read Avro and Protobuf for --key, --where, --dry-run and your own format"),
             .. FormatOptions.Declare(),
             Option.Value("limit", "N", "at most N"),
         ],
@@ -152,8 +154,7 @@ internal static class RedriveTool
         await using KafkaClient client = CreateClient(run, properties, options.Timeout);
         try
         {
-            (LetterSearch? search, RecordText? shown) = await ReadSearchAsync(run, client, properties, options);
-            options = options with { Search = search };
+            (options, RecordText? shown) = await AddDecodingAsync(run, client, properties, options);
             return await SendAsync(client, options, run.Out.WriteLine, text => Note(run, text), shown, run.Interrupted);
         }
         catch (Exception e) when (e is KafkaException or RedriveException or RegistryClientException)
@@ -194,6 +195,8 @@ internal static class RedriveTool
                 KeyAs = ReadEncoding(arguments, "key-as"),
                 ValueFrom = arguments.Text("value-from"),
                 ValueAs = ReadEncoding(arguments, "value-as"),
+                HeadersFrom = arguments.Text("headers-from"),
+                HeadersAs = ReadEncoding(arguments, "headers-as"),
             },
             Partitioner = PartitionerOption.Read(arguments),
             SendsCopies = arguments.Has("copies"),
@@ -218,16 +221,15 @@ internal static class RedriveTool
     private static LetterFormat ParseFormat(string name) =>
         LetterFormat.Find(name) ?? throw UsageException.BadValue("headers", LetterFormat.Choices, name);
 
-    /// <summary>Returns the search, if there is one, and the decoder of the preview, if there is a registry or a format.</summary>
-    private static async Task<(LetterSearch? Search, RecordText? Shown)> ReadSearchAsync(
+    /// <summary>Adds the search and the envelope's schemas. Returns the decoder of the preview, if there is a registry or a format.</summary>
+    private static async Task<(RedriveOptions Options, RecordText? Shown)> AddDecodingAsync(
         ToolRun run, KafkaClient client, Dictionary<string, string> properties, RedriveOptions options)
     {
         Selection selection = SearchOptions.Of(run.Arguments);
         var formats = FormatOptions.Of(run.Arguments);
-        SearchOptions.WarnOfJoinedWords(run.Arguments, text => Note(run, text));
-        if (!selection.IsSearch && !options.IsDryRun)
+        if (!selection.IsSearch && !options.IsDryRun && !options.Envelope.IsUsed)
         {
-            return (null, null);
+            return (options, null);
         }
 
         RemoteSchemas? schemas = run.Arguments.Has("registry") || formats.NeedsSchema
@@ -235,7 +237,7 @@ internal static class RedriveTool
             : await run.FindBrokerSchemasAsync(client);
         bool decodesValues = schemas is not null || run.Arguments.Has("value-format");
         LetterSearch? search = selection.IsSearch ? new LetterSearch(selection, CreateText()) { LacksRegistry = !decodesValues } : null;
-        return (search, decodesValues || run.Arguments.Has("key-format") ? CreateText() : null);
+        return (options with { Search = search, Envelope = options.Envelope with { Schemas = schemas } }, decodesValues || run.Arguments.Has("key-format") ? CreateText() : null);
 
         RecordText CreateText() => new(schemas, options.Topic, formats.Key, formats.Value);
     }

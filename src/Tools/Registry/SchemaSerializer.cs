@@ -1,3 +1,4 @@
+using Compat.Operations.Evolution;
 using Compat.Operations.Sending;
 using Compat.Schemas.Formats;
 using Compat.Schemas.Remote;
@@ -10,7 +11,10 @@ namespace Compat.Tools.Registry;
 /// <summary>Turns JSON into keys or into values with one schema. The schema is registered when the first value fits it, so a failed attempt leaves no version behind.</summary>
 internal sealed class SchemaSerializer
 {
+    private const int ForbiddenStatus = 403;
+
     private readonly PayloadEncoder _encoder;
+    private readonly RemoteSchemas _imports;
     private readonly SerializerSettings _settings;
     private readonly RegistryClient _client;
     private readonly RemoteSchema _source;
@@ -29,6 +33,7 @@ internal sealed class SchemaSerializer
     public SchemaSerializer(SerializerSettings settings, RemoteSchema? given, RemoteSchemas schemas, string topic)
     {
         _settings = settings;
+        _imports = schemas;
         _client = schemas.Client;
         _messageName = settings.MessageName;
         _usesHeader = settings.UsesHeader;
@@ -50,10 +55,12 @@ internal sealed class SchemaSerializer
         }
     }
 
-    /// <summary>The schema for a <see cref="WritePlan"/>. In a dry run it is not registered.</summary>
-    public WriterSchema ToWriterSchema(bool isDryRun)
+    public RemoteSchema Source => _source;
+
+    /// <summary>The schema for a <see cref="WritePlan"/>. Without a registration, a placeholder stands for its id.</summary>
+    public WriterSchema ToWriterSchema(bool registers)
     {
-        SchemaFraming frame = isDryRun ? (payload, ref _) => WireFormat.WithPrefix(0, payload) : Frame;
+        SchemaFraming frame = registers ? Frame : (payload, ref _) => WireFormat.WithPrefix(0, payload);
         return new WriterSchema(_schema, $"the subject {SchemaJson.Quote(_subject)}", frame)
         {
             Message = _messageName,
@@ -61,19 +68,22 @@ internal sealed class SchemaSerializer
         };
     }
 
-    /// <summary>Fails as the registration would for an incompatible schema, and registers nothing.</summary>
-    public void CheckRegistration(RegistryClient registry)
+    /// <summary>Fails as the registration would for an incompatible schema or import, and registers nothing.</summary>
+    public void CheckRegistration(RemoteSchemas registry)
     {
-        // The registry could judge a file with imports only after it has registered those.
-        bool hasOwnImports = _source.References.Count > 0 && registry != _client;
-        if (hasOwnImports || IsVersionOfSubject(registry))
+        try
         {
-            return;
+            // A new version inherits the rules of the latest one.
+            _schema.WriteRule ??= _source.RuleSet is null ? registry.FetchLatest(_subject)?.Schema.WriteRule : null;
+            SubjectVerdict verdict = new SubjectCheck(registry, _settings.Normalizes).Run(_subject, new SchemaDraft(_source, _imports));
+            if (verdict.RefusesRegistration)
+            {
+                throw new ToolException($"The registry would refuse the schema, because it is incompatible with the subject {_subject}. {verdict.Changes[0].Problem.Description}");
+            }
         }
-
-        if (registry.FindIncompatibilities(_subject, _source, _settings.Normalizes) is { } problems)
+        catch (RegistryClientException e) when (e.Status == ForbiddenStatus)
         {
-            throw new ToolException($"The registry would refuse the schema, because it is incompatible with the subject {_subject}. {problems}");
+            // The right to register does not include the right to read a subject's level.
         }
     }
 
@@ -86,6 +96,8 @@ internal sealed class SchemaSerializer
     /// <exception cref="SchemaException">The text does not fit the schema.</exception>
     public byte[]? Serialize(ReadOnlyMemory<byte> json, ref RecordHeader[]? headers)
     {
+        _schema.DemandNoWriteRule();
+
         // Confluent's tools take logical types only as their underlying types.
         ReadOnlyMemory<byte>? encoded = _encoder.Encode(_schema, json.Span, _messageName, ValueSyntax.Json, ValueForm.Underlying);
         return encoded is { } payload ? Frame(payload.Span, ref headers) : null;
@@ -108,20 +120,6 @@ internal sealed class SchemaSerializer
         byte[] data = WireFormat.WithHeader(guid, _schema.Type, payload, _settings.IsKey, out RecordHeader header);
         headers = [.. headers ?? [], header];
         return data;
-    }
-
-    /// <summary>A registration returns the id of an earlier version, even if that cannot read the latest one.</summary>
-    private bool IsVersionOfSubject(RegistryClient registry)
-    {
-        try
-        {
-            registry.LookUp(_subject, _source, _settings.Normalizes);
-            return true;
-        }
-        catch (RegistryClientException e) when (e.IsNotFound)
-        {
-            return false;
-        }
     }
 
     private RemoteSchema Register()

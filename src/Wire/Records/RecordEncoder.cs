@@ -1,4 +1,3 @@
-using System.Text;
 
 namespace Compat.Wire.Records;
 
@@ -19,7 +18,7 @@ internal static class RecordEncoder
             + SizeOf(key) + SizeOf(value) + RecordVarint.SizeOf(headers.Length);
         foreach (RecordHeader header in headers)
         {
-            size += SizeOf(Encoding.UTF8.GetByteCount(header.Key)) + SizeOf(header.Value);
+            size += SizeOf(header.KeySize) + SizeOf(header.Value);
         }
 
         Span<byte> space = Start(output, size, timestampDelta, offsetDelta, attributes: 0, out int at);
@@ -28,8 +27,8 @@ internal static class RecordEncoder
         at += RecordVarint.Write(space[at..], headers.Length);
         foreach (RecordHeader header in headers)
         {
-            at += RecordVarint.Write(space[at..], Encoding.UTF8.GetByteCount(header.Key));
-            at += Encoding.UTF8.GetBytes(header.Key, space[at..]);
+            at += RecordVarint.Write(space[at..], header.KeySize);
+            at += header.WriteKey(space[at..]);
             Write(space, ref at, header.Value is null, header.Value.GetValueOrDefault().Span);
         }
 

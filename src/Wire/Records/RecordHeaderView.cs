@@ -1,5 +1,3 @@
-using System.Text;
-
 namespace Compat.Wire.Records;
 
 /// <summary>One header of a record, a view over the record's bytes.</summary>
@@ -22,5 +20,5 @@ public readonly ref struct RecordHeaderView
     public bool IsValueNull { get; }
 
     /// <summary>A copy that outlives the record. A null value stays null; a null array would convert to empty memory.</summary>
-    public RecordHeader ToHeader() => new(Encoding.UTF8.GetString(Key), IsValueNull ? default(ReadOnlyMemory<byte>?) : Value.ToArray());
+    public RecordHeader ToHeader() => RecordHeader.Of(Key, IsValueNull ? default(ReadOnlyMemory<byte>?) : Value.ToArray());
 }

@@ -117,6 +117,6 @@ public sealed class ApplicationWorkload(LoadTarget target, LoadOptions options) 
             ? $"No record of {topic} could be read to learn its format. The samples are sent as written."
             : WarningOf(isKey: false) ?? WarningOf(isKey: true) ?? $"The samples are sent to {topic} as written.";
 
-        string? WarningOf(bool isKey) => TopicFormat.Decide(registry: null, topic, isKey, stored: stored).Warning;
+        string? WarningOf(bool isKey) => TopicFormat.Decide(registry: null, topic, isKey, stored: stored).Doubt;
     }
 }

@@ -12,6 +12,7 @@ internal sealed class SampleEncoder : IDisposable
     private readonly Lock _lock = new();
     private readonly RegistryClient _registry;
     private readonly WritePlan _plan;
+    private IEnumerable<RecordLine> _unchecked;
 
     public SampleEncoder(string url, ApplicationSamples samples, StoredSample? stored, Action<string> warn)
     {
@@ -21,7 +22,8 @@ internal sealed class SampleEncoder : IDisposable
         var options = new WriteOptions(new RecordFileOptions(RecordFormat.Auto)) { Value = new FormatChoice(PayloadFormat.Schema) };
         var warnings = new WriteWarnings(
             (line, text) => warn($"--input, line {line}: {text}"), (option, value) => $"\"{option}\": \"{value}\" in the record");
-        _plan = new WritePlan(target, options, warnings, nowMs: 0, samples.CopyEach);
+        _plan = new WritePlan(target, options, warnings, nowMs: 0);
+        _unchecked = samples.CopyEach();
     }
 
     /// <exception cref="LineException">The record does not fit its schema, or there is none.</exception>
@@ -30,6 +32,8 @@ internal sealed class SampleEncoder : IDisposable
     {
         lock (_lock)
         {
+            _plan.Check(_unchecked);
+            _unchecked = [];
             _plan.Prepare(record);
         }
     }

@@ -47,7 +47,7 @@ public sealed class BrokerRegistryTests(SharedKafka shared)
 
         Assert.Equal((0, ""), (sent.ExitCode, sent.Error));
         Assert.Contains($"{topic}-value", await scene.SubjectsAsync());
-        Assert.Contains("answered 409", refused.Error);
+        Assert.Contains("would refuse the schema", refused.Error);
     }
 
     [Theory]
@@ -74,7 +74,7 @@ public sealed class BrokerRegistryTests(SharedKafka shared)
         await kafka.CreateTopicAsync("empty");
         await kafka.Topic("orders").ProduceBytesAsync(null, [0, 0, 0, 0, 1, 14]);
 
-        Assert.Contains("a schema was registered for empty-value", await ErrorOfAsync("send", "empty", """{"id":7}"""));
+        Assert.Contains("A schema was registered for empty-value", await ErrorOfAsync("send", "empty", """{"id":7}"""));
         Assert.Contains("With --registry", await ErrorOfAsync("read", "orders", "--where", "id=7"));
         Assert.Contains("cannot decode", await ErrorOfAsync("read", "orders", "--where=-id=7"));
         Assert.Contains("add --registry", await ErrorOfAsync("redrive", "orders", "--to", "empty", "--where", "id=7", "--dry-run"));

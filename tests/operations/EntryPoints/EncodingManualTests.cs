@@ -31,7 +31,7 @@ public sealed class EncodingManualTests(SharedKafka shared)
 
         string last = (await scene.StoredAsync(shared.Kafka, topic)).Split('>')[^1];
         string expected = stored == "as written" ? Convert.ToHexString(Encoding.UTF8.GetBytes(line)) : stored;
-        Assert.Equal(stored == "refused" ? (1, "") : (0, expected), (result.ExitCode, last));
+        Assert.Equal(stored == "refused" ? (1, latest) : (0, expected), (result.ExitCode, last));
         Assert.Contains(message, result.Error);
         Assert.Equal(message == "", result.Error == "");
     }

@@ -221,14 +221,13 @@ public sealed class FrameworkRedriveTests(SharedKafka shared) : IAsyncLifetime
     [InlineData("\"id\": 7", """{"id":77,"c":{"id":7}}""", false)]
     [InlineData("\"id\":7", "{\"id\": 7\n}", false)]
     [InlineData("-\"id\":7", """{"id":8}""", false)]
-    public async Task Pasted_JSON_that_selects_a_longer_value_gets_a_warning(string filter, string value, bool warns)
+    public async Task Pasted_JSON_does_not_select_a_longer_value(string filter, string value, bool isLonger)
     {
         await WriteAsync(value, []);
 
         ToolResult result = await shared.RunAsync("redrive", _letters, "--to", _source, $"--where={filter}", "--dry-run");
 
-        Assert.Contains("1 record would go", result.Out);
-        Assert.Equal(warns, result.Error.Contains("only a part of a value at offset 0", StringComparison.Ordinal));
+        Assert.Contains(isLonger ? "0 dead letters" : "1 record would go", result.Out);
     }
 
     [Fact]

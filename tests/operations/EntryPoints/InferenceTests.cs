@@ -14,13 +14,13 @@ public sealed class InferenceTests(SharedKafka shared)
 
     [Theory]
     [InlineData("""{"id":2} {"id":3}""", " ->#02020802 ->#02020803", "^.*message Cancelled, like .*--value-message NAME.$")]
-    [InlineData("""{"id":2} {"item":"a"}""", " ->#000802 ->#00120161", "^.*first message, Placed.*$")]
-    [InlineData("""{"item":"a"} {"id":2}""", " ->#00120161 ->#000802", "^.*first message, Placed.*$")]
+    [InlineData("""{"id":2} {"item":"a"}""", "", "(?s)message Cancelled.*--value-message.*cannot be serialized")]
+    [InlineData("""{"item":"a"} {"id":2}""", "", "cannot be serialized")]
     [InlineData("""{"id":2} --value-message=Placed""", " ->#000802", "^$")]
     [InlineData("""{"id":2} --ignore-stored""", " ->#000802", "^$")]
     [InlineData("""{"item":"a"} --value-message=Cancelled""", "", "cannot be serialized")]
     [InlineData("""{"item":"a","code":1}""", "", "cannot be serialized")]
-    public async Task A_stored_Protobuf_message_is_named_and_gives_way(string arguments, string added, string said)
+    public async Task A_stored_Protobuf_message_is_named_and_an_option_overrides_it(string arguments, string added, string said)
     {
         using var scene = new WriteScene(shared, Events);
         string topic = await scene.CreateTopicAsync(Cancelled);
@@ -32,7 +32,7 @@ public sealed class InferenceTests(SharedKafka shared)
     }
 
     [Fact]
-    public async Task A_denied_read_is_not_an_empty_topic()
+    public async Task A_user_who_may_only_write_sends_with_the_registrys_schema()
     {
         var settings = new Dictionary<string, string>
         {
@@ -50,7 +50,7 @@ public sealed class InferenceTests(SharedKafka shared)
 
         ToolResult result = await ToolCall.RunAsync("send", send);
 
-        Assert.Matches("was denied.*--ignore-stored", result.Error);
+        result.Succeeded();
         (await ToolCall.RunAsync("send", [.. send, "--ignore-stored"])).Succeeded();
         Assert.Equal(3, kafka.EndOf(topic));
     }
@@ -58,8 +58,7 @@ public sealed class InferenceTests(SharedKafka shared)
     [Theory]
     [InlineData("", "has no records")]
     [InlineData("id,name\n", "has no records")]
-    [InlineData("key,value,timestamp\na,b,46053\n", "spreadsheet's date")]
-    public async Task A_doubtful_file_succeeds_with_a_warning(string text, string warning)
+    public async Task An_empty_file_succeeds_with_a_warning(string text, string warning)
     {
         using var call = new ToolCall { Input = text };
 

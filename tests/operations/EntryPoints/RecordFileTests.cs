@@ -73,7 +73,7 @@ public sealed class RecordFileTests(SharedKafka shared) : IDisposable
     [InlineData("jsonl", "", """{"time":"2026-05-01T12:00:00Z","state":"on"}""", "neither a key nor a value")]
     [InlineData("jsonl", "", "{}", "neither a key nor a value")]
     [InlineData("jsonl", "", "{\"id\":1}\n{\"key\":1,\"value\":2}", "looks like a record")]
-    [InlineData("jsonl", "", "{\"value\":1,\"offset\":3}\n{\"value\":2,\"state\":\"Ohio\"}", "(?s:.*)state.* is dropped")]
+    [InlineData("jsonl", "", "{\"value\":1}\n{\"value\":2,\"state\":\"Ohio\"}", "(?s:.*)state.* is dropped")]
     [InlineData("json", "", "[{\"id\":1},\n", "closing bracket")]
     [InlineData("jsonl", "keyField=id", "{\"id\":1}\n{\"ID\":2}", "lacks the key field")]
     [InlineData("txt", "", "{\"id\":7}\t5", "JSON, a tab and more text")]
@@ -85,6 +85,7 @@ public sealed class RecordFileTests(SharedKafka shared) : IDisposable
     [InlineData("csv", "", "1,Ann\n2,Bob", "looks like data")]
     [InlineData("csv", "", "Orders\nid,name\n1,Ann", "title")]
     [InlineData("csv", "", "id,name\n1,Ann\n2,Bob,", "3 cells")]
+    [InlineData("csv", "", "key,value,timestamp\na,b,46053", "spreadsheet's date")]
     [InlineData("csv", "", "id,id\n1,2", "repeated")]
     [InlineData("csv", "format=xml", "id\n1", "format must be")]
     public async Task An_ambiguous_file_is_refused_by_every_entry_point(string ending, string option, string text, string reason) =>
@@ -190,23 +191,10 @@ public sealed class RecordFileTests(SharedKafka shared) : IDisposable
         }
         else
         {
-            (await send.StartAsync("send", "-b", shared.Address, topic, "--file", entryPoint == "pipe" ? "-" : file)).Succeeded();
+            Assert.Equal(0, (await send.StartAsync("send", "-b", shared.Address, topic, "--file", entryPoint == "pipe" ? "-" : file)).ExitCode);
         }
 
         Assert.Equal(other, Assert.Single(await shared.Kafka.Topic(topic).ReadAsync(), record => record.ValueBytes is null).Partition);
-    }
-
-    [Theory]
-    [InlineData("Ann,Paris\nBob,Rome\nEve,Oslo", "^1: [^|]*Ann[^|]*Paris[^|]*$")]
-    [InlineData("name,age\nBob,7", "^$")]
-    public void A_first_row_of_CSV_is_named_in_a_warning_only_if_it_could_be_data(string text, string pattern)
-    {
-        List<string> warnings = [];
-        var options = new RecordFileOptions(RecordFormat.Csv) { Warnings = new((line, warning) => warnings.Add($"{line}: {warning}"), (name, _) => name) };
-        using var file = new MemoryStream(Encoding.UTF8.GetBytes(text));
-
-        Assert.NotEmpty(RecordFiles.Read(file, options, new TimeText(0)).ToList());
-        Assert.Matches(pattern, string.Join('|', warnings));
     }
 
     [Theory]
@@ -252,12 +240,12 @@ public sealed class RecordFileTests(SharedKafka shared) : IDisposable
     public async Task Send_reports_how_many_records_of_a_malformed_pipe_are_stored()
     {
         string topic = await shared.CreateTopicAsync();
-        using var send = new ToolCall { Input = "{\"key\":1,\"value\":1,\"timestamp\":1777636800}\n{" };
+        using var send = new ToolCall { Input = "{\"key\":1,\"value\":1,\"timestamp\":\"-1m\"}\n{" };
 
         ToolResult result = await send.StartAsync("send", "-b", shared.Address, topic, "--format", "json");
 
         Assert.Equal((1, 1L), (result.ExitCode, shared.Kafka.EndOf(topic)));
-        Assert.Matches("(?s)input:1: .*in seconds.*input:2: .*Sent 1 record", result.Error);
+        Assert.Matches("(?s)input:2: .*Sent 1 record", result.Error);
     }
 
     [Theory]

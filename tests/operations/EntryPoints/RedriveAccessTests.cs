@@ -96,7 +96,7 @@ public sealed class RedriveAccessTests : IAsyncLifetime
         using var http = new ConsoleHttp(_kafka.ConsoleUrl);
         string[] commands =
         [
-            "redrive target --to source", $"pull target {RedriveProgress.TopicName} --strict --to a.tar.zst",
+            "redrive target --to source", $"pull target {RedriveProgress.TopicName} --to a.tar.zst",
             $"pull {RedriveProgress.TopicName} --to a.tar.zst", "pull source --to a.tar.zst", "send planned a --dry-run",
         ];
         foreach (string command in commands)

@@ -23,7 +23,7 @@ public sealed class RedriveContentTests(SharedKafka shared) : IAsyncLifetime
     public ValueTask DisposeAsync() => ValueTask.CompletedTask;
 
     [Fact]
-    public async Task The_preview_shows_keys_values_terms_and_the_assumed_partitioner()
+    public async Task The_preview_shows_keys_values_and_terms()
     {
         await WriteAsync("k0", $"a\n\tb{new string('€', 500)}", "trace=1");
         await shared.Kafka.Topic(_letters).ProduceBytesAsync([0, 0, 0, 42], null);
@@ -31,7 +31,7 @@ public sealed class RedriveContentTests(SharedKafka shared) : IAsyncLifetime
         ToolResult preview = await RedriveAsync($"--to {_source} --dry-run --where offset<5");
 
         Assert.Matches(@"key k0 \| value a\\n\\tb€{1,99}…\n.*key 0x0000002A \(42 as an integer\) \| value \(null\)\n", preview.Out);
-        Assert.Matches("whose offset is less than 5.\n.*assumed to be murmur2_random.*Confluent.Kafka", preview.Error);
+        Assert.Contains("whose offset is less than 5.", preview.Error);
         (await RedriveAsync($"--to {_source} --partitioner murmur2_random")).Succeeded();
     }
 

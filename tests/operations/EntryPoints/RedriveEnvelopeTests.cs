@@ -39,7 +39,7 @@ public sealed class RedriveEnvelopeTests(SharedKafka shared) : IAsyncLifetime
     [InlineData("""{"topic":"SOURCE","body":"YQ=="}""", "--value-from body", "--value-as with json, text or base64")]
     [InlineData("""{"topic":"SOURCE","body":{}}""", "--value-from body --value-as text", "is no string")]
     [InlineData("""{"topic":"SOURCE","body":"a b?"}""", "--value-from body --value-as base64", "body is not base 64")]
-    [InlineData("""{"topic":"SOURCE","body":"\ud800"}""", "--value-from body --value-as text", "not valid JSON")]
+    [InlineData("""{"topic":"SOURCE","body":"\ud800"}""", "--value-from body --value-as text", "not valid Unicode")]
     [InlineData("""{"topic":"SOURCE","Body":{}}""", "--value-from body", "has no field body")]
     [InlineData("""{"topic":"SOURCE"}""", "--value-from header.body", "has no header body")]
     [InlineData("""{"topic":"SOURCE","body":{"id":""", "--value-from body", "no topic's name in topic")]

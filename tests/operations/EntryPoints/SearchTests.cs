@@ -77,13 +77,8 @@ public class SearchTests(SharedKafka shared)
     }
 
     [Theory]
-    [InlineData("--where=-Customer.Country=DE", "No record had the field Customer.Country.", null)]
-    [InlineData("--where=-header.Trace=t1", "No record had the field header.Trace.", null)]
     [InlineData("--header=Trace=t1", "had the header \"Trace\"", null)]
     [InlineData("--where= ", "A filter is empty", null)]
-    [InlineData("--where=total!=10 FR", "one term, total!=\"10 FR\"", null)]
-    [InlineData("--where=\"total\":1", "only a part of a value", null)]
-    [InlineData("--where=-\"total\":1", "only a part of a value", null)]
     public async Task Every_command_names_a_search_that_may_not_select_what_was_meant(string search, string warning, string? schema)
     {
         string topic = await CreateOrdersAsync(schema);
@@ -153,7 +148,7 @@ public class SearchTests(SharedKafka shared)
         string target = await shared.CreateTopicAsync();
         await shared.RunAsync("redrive", topic, "--to", target);
 
-        PulledFile pulled = await PulledFile.PullAsync(shared.Address, [topic, target, "--strict"]);
+        PulledFile pulled = await PulledFile.PullAsync(shared.Address, [topic, target]);
 
         Assert.Contains($"the redrive progress of {topic} is left out", pulled.Result.Error);
     }

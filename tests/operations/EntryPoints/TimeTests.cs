@@ -32,14 +32,14 @@ public class TimeTests(SharedKafka shared)
     }
 
     [Theory]
-    [InlineData("@1577836800", 4)]
-    [InlineData("1577836800000000", 0)]
-    [InlineData("2020-01-01T02:00 02:00", 3)]
-    public async Task An_ambiguous_time_is_refused_only_by_changes(string time, int count)
+    [InlineData("@1577836800", null, 4)]
+    [InlineData("1577836800000000", null, 0)]
+    [InlineData("2020-01-01T02:00 02:00", 3, 3)]
+    public async Task An_ambiguous_time_is_refused_by_changes_and_a_wrong_unit_by_searches_too(string time, int? count, int shown)
     {
         string topic = (await DeadLetterScene.CreateAsync(shared)).Topic;
 
-        Assert.Equal([count, count, count], await CountReadAsync(topic, time));
+        Assert.Equal([count, count, shown], await CountReadAsync(topic, time));
         Assert.Equal([null, null, null], await CountChangedAsync(topic, time));
     }
 

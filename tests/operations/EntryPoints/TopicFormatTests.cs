@@ -36,8 +36,8 @@ public sealed class TopicFormatTests(SharedKafka shared) : IDisposable
     [InlineData(Avro, "-value", "020262", "auto", "0E0261", FormatSource.Records, false)]
     [InlineData(Avro, "-value", "00086C616D70", "auto", "0E0261", FormatSource.Records, false)]
     [InlineData(Avro, "-value", "#020262 020262", "auto", "#0E0261", FormatSource.Registry, false)]
-    [InlineData(Avro, "-value", "7B7D", "auto", "#0E0261", FormatSource.Registry, true)]
-    [InlineData(Avro, "-value", "020262FF", "auto", "#0E0261", FormatSource.Registry, true)]
+    [InlineData(Avro, "-value", "7B7D", "auto", "#0E0261", FormatSource.Registry, false)]
+    [InlineData(Avro, "-value", "020262FF", "auto", "#0E0261", FormatSource.Registry, false)]
     [InlineData(Avro, "-value", "00000F4240020262 020262", "auto", "#0E0261", FormatSource.Registry, false)]
     [InlineData(Avro, "-value", "FF 7B7D 020262", "auto", "0E0261", FormatSource.Records, true)]
     [InlineData(Avro, ".Item", "#020262", "auto", "#0E0261", FormatSource.Records, false)]
@@ -56,7 +56,7 @@ public sealed class TopicFormatTests(SharedKafka shared) : IDisposable
 
         byte[] encoded = format.Encode(Encoding.UTF8.GetBytes(Item))!;
         Assert.Equal(expected.Replace("#", prefix, StringComparison.Ordinal), Convert.ToHexString(encoded));
-        Assert.Equal((source, warns), (format.Source, format.Warning is not null));
+        Assert.Equal((source, warns), (format.Source, format.Doubt is not null));
     }
 
     [Theory]
@@ -70,7 +70,7 @@ public sealed class TopicFormatTests(SharedKafka shared) : IDisposable
         var format = TopicFormat.Decide(registry: null, topic, isKey: false, stored: await StoreAsync(topic, stored));
 
         Assert.Equal("{}"u8.ToArray(), format.Encode("{}"u8));
-        Assert.Matches(warning, format.Warning ?? "");
+        Assert.Matches(warning, format.Doubt ?? "");
     }
 
     [Fact]

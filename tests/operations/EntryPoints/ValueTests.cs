@@ -246,7 +246,8 @@ public sealed class ValueTests(SharedKafka shared) : IDisposable
         await PostAsync(topic, "", read.Succeeded());
         Assert.Equal("0E", await LastValueAsync(topic));
 
-        Assert.Contains("an earlier schema", await PostAsync(topic, "", """{"a":7}"""));
+        Assert.Contains("an earlier schema", await PostAsync(topic, "", """{"a":7}""", status: 400));
+        await PostAsync(topic, "", """{"value":{"a":7},"valueFormat":"unprefixed"}""");
         Assert.Equal("0E02", await LastValueAsync(topic));
         Assert.Equal(3, (await RowsAsync(topic, "q=a=7")).Count);
     }
@@ -358,8 +359,8 @@ public sealed class ValueTests(SharedKafka shared) : IDisposable
         string topic = await shared.CreateTopicAsync(partitions: 6);
         await PostAsync(topic, "", """{"key":"k","value":"v","partition":1} {"key":"k","value":"v","partition":4}""");
 
-        Assert.Contains("values in 2 partitions", await PostAsync(topic, "", """{"key":"k","value":null}"""));
-        (await shared.RunAsync("send", topic, "--tombstone", "k")).Succeeded();
+        await PostAsync(topic, "", """{"key":"k","value":null}""");
+        Assert.Equal(0, (await shared.RunAsync("send", topic, "--tombstone", "k")).ExitCode);
 
         Assert.Empty(await RowsAsync(topic, "latest=true"));
     }

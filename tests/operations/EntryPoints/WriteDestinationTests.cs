@@ -11,10 +11,10 @@ public class WriteDestinationTests(SharedKafka shared)
     private const string Key = "k0";
 
     [Theory]
-    [InlineData("compact", "murmur2_random", "0222", true)]
-    [InlineData("compact", "consistent_random", "0000", false)]
-    [InlineData("delete", "murmur2_random", "0222", false)]
-    public async Task The_partitioner_decides_and_a_split_compacted_key_is_named(string policy, string name, string partitions, bool warns)
+    [InlineData("compact", "murmur2_random", "0000")]
+    [InlineData("compact", "consistent_random", "0000")]
+    [InlineData("delete", "murmur2_random", "0222")]
+    public async Task A_partitioner_never_splits_a_compacted_key(string policy, string name, string partitions)
     {
         string topic = Names.Unique("prices");
         await shared.Kafka.CreateTopicAsync(topic, 3, settings: new Dictionary<string, string> { ["cleanup.policy"] = policy });
@@ -22,19 +22,17 @@ public class WriteDestinationTests(SharedKafka shared)
         using var http = new ConsoleHttp(shared.Kafka.ConsoleUrl);
         using var pipe = new ToolCall { Input = "piped\n" };
 
-        ToolResult typed = await shared.RunAsync("send", topic, "--key", Key, "--partitioner", name, "typed");
-        ToolResult piped = await pipe.StartAsync("send", topic, "-b", shared.Address, "--key", Key, "--partitioner", name);
-        JsonElement posted = await http.JsonAsync("POST", $"topics/{topic}/records?partitioner={name}", new { key = Key, value = "new" });
+        (await shared.RunAsync("send", topic, "--key", Key, "--partitioner", name, "typed")).Succeeded();
+        (await pipe.StartAsync("send", topic, "-b", shared.Address, "--key", Key, "--partitioner", name)).Succeeded();
+        await http.JsonAsync("POST", $"topics/{topic}/records?partitioner={name}", new { key = Key, value = "new" });
 
-        string[] reports = [typed.Error, piped.Error, posted.ToString()];
-        Assert.All(reports, report => Assert.Equal(warns, report.Contains("has a value in partition 0")));
         Assert.Equal(partitions, string.Concat((await shared.RunAsync("read", topic, "--format", "%p")).Out.Order()));
     }
 
     [Theory]
     [InlineData("compact", "000")]
-    [InlineData("delete", "022")]
-    public async Task A_value_follows_the_existing_key_of_a_compacted_topic(string policy, string partitions)
+    [InlineData("delete", "000")]
+    public async Task A_value_follows_its_existing_key(string policy, string partitions)
     {
         string topic = Names.Unique("prices");
         await shared.Kafka.CreateTopicAsync(topic, 3, settings: new Dictionary<string, string> { ["cleanup.policy"] = policy });
@@ -45,24 +43,6 @@ public class WriteDestinationTests(SharedKafka shared)
         await http.JsonAsync("POST", $"topics/{topic}/records", new { key = Key, value = "posted" });
 
         Assert.Equal(partitions, string.Concat((await shared.RunAsync("read", topic, "--format", "%p")).Out.Order()));
-    }
-
-    [Theory]
-    [InlineData("compact", 3, true)]
-    [InlineData("compact", 1, false)]
-    [InlineData("delete", 3, false)]
-    public async Task Several_keys_of_a_compacted_topic_name_the_assumed_partitioner(string policy, int partitions, bool isNamed)
-    {
-        string topic = Names.Unique("prices");
-        await shared.Kafka.CreateTopicAsync(topic, partitions, settings: new Dictionary<string, string> { ["cleanup.policy"] = policy });
-        using var http = new ConsoleHttp(shared.Kafka.ConsoleUrl);
-        object[] records = [new { key = "a", value = "1" }, new { key = "b", value = "2" }];
-        using var call = new ToolCall { Files = { ["prices.json"] = JsonSerializer.Serialize(records) } };
-
-        ToolResult sent = await call.StartAsync("send", topic, "-b", shared.Address, "--file", "prices.json");
-        JsonElement posted = await http.JsonAsync("POST", $"topics/{topic}/records", records);
-
-        Assert.All([sent.Error, posted.ToString()], report => Assert.Equal(isNamed, report.Contains("assumed to be murmur2_random")));
     }
 
     /// <summary>FNV-1a gives 0xE40C292C for this key. Of seven partitions, its absolute value selects 6, and masking its sign 3.</summary>

@@ -57,7 +57,7 @@ public sealed class WritePlanTests(SharedKafka shared)
     [InlineData(Order, "csv", "", "order_id\n2.000", "", "^refused Line 2: .*If it means 2000")]
     [InlineData(Order, "jsonl", "", """{"order_id":7,"note":null,"coupon":1}""", "", "^refused Line 1: .*\"coupon\" is dropped")]
     [InlineData(Order, "jsonl", "", """{"key":"a","value":{"order_id":7}}""", "61>#0E00", "^$")]
-    [InlineData(Order, "csv", "", ",order_id\n0,7.0", "->#0E00", "\"index\" is dropped")]
+    [InlineData(Order, "csv", "", ",order_id\n0,7.0", "->#0E00", "^$")]
     [InlineData(Order, "csv", "allow=altered-data", "order_id,note,coupon\n7,,\n8,,A", "->#0E00 ->#1000", "^Line 3: .*\"coupon\" is dropped")]
     [InlineData(Proto, "csv", "allow=altered-data", "OrderId,coupon\n7,A", "->#000807", "\"coupon\" is dropped")]
     [InlineData(Order, "jsonl", "allow=altered-data", """{"order_id":7,"note":null,"coupon":1}""", "->#0E00", "\"coupon\" is dropped")]
@@ -65,52 +65,52 @@ public sealed class WritePlanTests(SharedKafka shared)
     [InlineData(Order, "csv", "rename=x=note", "order_id\n7", "", "^refused .*no column \"x\"")]
     [InlineData(Order, "csv", "columns=order_id,note", "7,a,b", "", "^refused .*2 columns are named")]
     [InlineData(Order, "csv", "keyField=K&keyFormat=int", "k,order_id\n1,7", "00000001>#0E00", "^$")]
-    [InlineData(Order, "jsonl", "", """{"value":"a"}""", "->61", "stored as written, although")]
+    [InlineData(Order, "jsonl", "", """{"value":"a"}""", "", "^refused .*cannot decode it")]
     [InlineData(Order, "jsonl", "valueFormat=text", """{"value":"a"}""", "->61", "^$")]
-    [InlineData(Order, "jsonl", "", """{"value_base64":"AAAnD/8OAA=="}""", "->0000270FFF0E00", "keeps the schema id")]
+    [InlineData(Order, "jsonl", "", """{"value_base64":"AAAnD/8OAA=="}""", "", "^refused .*has the schema id")]
     [InlineData(Order, "jsonl", "valueFormat=schema", """{"value_base64":"AAAnD/8OAA=="}""", "->#0E00", "^$")]
     [InlineData(Proto, "csv", "valueFormat=unprefixed", "order_id\n7", "->0807", "^$")]
     [InlineData(Referring, "csv", "", "n\n7", "->#7B226E223A377D", "^$")]
     [InlineData(Offer, "jsonl", "", """{"price":"9.99"} {"price":"5"}""", "->#020403E7 ->#020401F4", "^$")]
     [InlineData(Offer, "jsonl", "", """{"price":"\u0007\u00CF"}""", "->#020407CF", "^$")]
-    [InlineData(Offer, "jsonl", "", """{"price":"é"}""", "->#0202E9", "taken as bytes, which mean -0.23")]
-    [InlineData(Offer, "jsonl", "", """{"price":{"bytes":"d"}}""", "->#020264", "taken as bytes, which mean 1.00")]
+    [InlineData(Offer, "jsonl", "", """{"price":"é"}""", "", "^refused .*not a decimal")]
+    [InlineData(Offer, "jsonl", "", """{"price":{"bytes":"d"}}""", "->#020264", "^$")]
     [InlineData(Offer, "jsonl", "", """{"price":{"bytes":"9.99"}}""", "->#020403E7", "^$")]
     [InlineData("""{"properties":{"n":{"enum":["1",2]}}}""", "csv", "", "n\n1", "->#7B226E223A2231227D", "^$")]
-    [InlineData(Visit, "csv", "", "at\n1769860800", "->#80BBEF970D", "milliseconds .* means 1970-01-21")]
-    [InlineData(Day, "csv", "", "on\n46053", "->#CACF05", "days .* means 2096-02-02")]
+    [InlineData(Visit, "csv", "", "at\n1769860800", "", "^refused Line 2: The field .* milliseconds .* means 1970-01-21")]
+    [InlineData(Day, "csv", "", "on\n46053", "", "^refused Line 2: The field .* days .* means 2096-02-02")]
     [InlineData(null, "csv", "", "State,Value\nA,1", "->7B225374617465223A2241222C2256616C7565223A2231227D", "^$")]
     [InlineData(null, "csv", "allow=altered-data", "key,value,state\na,1,Ohio", "61>31", "\"state\" is dropped")]
-    [InlineData(null, "csv", "as=events", "1\n2", "->7B2231223A2232227D", "taken as the column names")]
-    [InlineData(null, "csv", "", ",key,value\n0,a,1", "61>31", "^Line 2: .*\"index\" is dropped")]
+    [InlineData(null, "csv", "as=events", "1\n2", "", "^refused .*must name the columns")]
+    [InlineData(null, "csv", "", ",key,value\n0,a,1", "61>31", "^$")]
     [InlineData(null, "jsonl", "", """{"value":1,"broker":"Ann","offset":3}""", "", "^refused Line 1: .*\"broker\" is dropped")]
     [InlineData(null, "csv", "allow=altered-data", "Offset,Value\n3,1", "->31", "\"offset\" is dropped")]
     [InlineData(null, "csv", "allow=altered-data", "partition,state,value\n0,Ohio,1", "->31", "\"state\" is dropped")]
-    [InlineData(Offer, "jsonl", "", """{"price":"9.9\r"}""", "->#0208392E390D", "taken as bytes, which mean 9593305.73")]
-    [InlineData(Slot, "jsonl", "", """{"span":"P1DT12H30M5S"}""", "->#00025031445431324833304D355300", "taken as bytes")]
-    [InlineData(Slot, "jsonl", "", """{"id":"0123456789abcdef"}""", "->#00000230313233343536373839616263646566", "taken as bytes")]
-    [InlineData(Slot, "csv", "", "from\n1769860800", "->#0280BBEF970D0000", "outside a day")]
-    [InlineData(Visit, "csv", "", "at\n20260501", "->#AA9AA913", "means 1970-01-01")]
-    [InlineData(Visit, "csv", "", "at\n20260501120000", "->#8090C7BFA89B09", "means 2612-01-12")]
+    [InlineData(Offer, "jsonl", "", """{"price":"9.9\r"}""", "", "^refused .*not a decimal")]
+    [InlineData(Slot, "jsonl", "", """{"span":"P1DT12H30M5S"}""", "", "^refused Line 1: The text .* is taken as bytes")]
+    [InlineData(Slot, "jsonl", "", """{"id":"0123456789abcdef"}""", "", "^refused Line 1: The text .* is taken as bytes")]
+    [InlineData(Slot, "csv", "", "from\n1769860800", "", "^refused .*outside a day")]
+    [InlineData(Visit, "csv", "", "at\n20260501", "", "^refused .*means 1970-01-01")]
+    [InlineData(Visit, "csv", "", "at\n20260501120000", "", "^refused .*means 2612-01-12")]
     [InlineData(ProtoVisit, "csv", "", "at\n1970-01-01 01:00:07+01:00", "->#000A020807", "^$")]
-    [InlineData(Closed, "csv", "", ",n\n0,7", "->#7B226E223A377D", "\"index\" is dropped")]
-    [InlineData(Offer, "jsonl", "", """{"price":"u0"} {"price":"\u0007\u00CF"}""", "->#02047530 ->#020407CF", "mean 300.00")]
+    [InlineData(Closed, "csv", "", ",n\n0,7", "->#7B226E223A377D", "^$")]
+    [InlineData(Offer, "jsonl", "", """{"price":"u0"} {"price":"\u0007\u00CF"}""", "->#02047530 ->#020407CF", "^$")]
     [InlineData(Nested, "csv", "", "Buyer.ID,n,buyer.Friend.ID\n1,2,3\n,4,", "->#040202020600 ->#0800", "^$")]
     [InlineData(Nested, "csv", "", "n,buyer.no\n1,2", "", "^refused .*no column fills its field \"buyer.id\"")]
     [InlineData(Nested, "csv", "keyField=buyer.id", "n,buyer.id\n1,2", "32>#0200", "^$")]
     [InlineData(Order, "csv", "", "order.id\n7", "->#0E00", "^$")]
-    [InlineData(ProtoNested, "csv", "allow=altered-data", "b.n,d\n7.000,", "->#000A020807", "\"b.n\" has 7.000.*\n.*\"d\" is empty.* default 0")]
+    [InlineData(ProtoNested, "csv", "allow=altered-data", "b.n,d\n7.000,", "->#000A020807", "\"b.n\" has 7.000.*$")]
     [InlineData(ProtoNested, "csv", "allow=altered-data", "b.n;d\n;1.500", "->#0011000000000000F83F", "read as 1.5. If it means 1500")]
     [InlineData(ProtoNested, "csv", "", "b.n,d\n,1.500", "->#0011000000000000F83F", "^$")]
     [InlineData(ProtoNested, "csv", "", "b.n;d\n;0.0\n;1.500", "->#00 ->#0011000000000000F83F", "^$")]
     [InlineData(RequiredNested, "csv", "", "a.n\n7", "->#7B2261223A7B226E223A377D7D", "^$")]
-    [InlineData(OpenNested, "csv", "", "a.n\n7", "->#7B22612E6E223A2237227D", "fills no nested field")]
-    [InlineData(Order, "csv", "keyField=note", "order_id,note\n7,a\n8,", "61>#0E020261 ->#1000", "^Line 3: .*\"note\" is empty")]
-    [InlineData(null, "csv", "as=events", "a\n4E+12", "->7B2261223A2234452B3132227D", "may have rounded")]
+    [InlineData(OpenNested, "csv", "", "a.n\n7", "->#7B2261223A7B226E223A377D7D", "^$")]
+    [InlineData(Order, "csv", "keyField=note", "order_id,note\n7,a\n8,", "61>#0E020261 ->#1000", "^$")]
+    [InlineData(null, "csv", "as=events", "a\n4E+12", "->7B2261223A2234452B3132227D", "^$")]
     [InlineData(null, "jsonl", "", """{"Key":"a","VALUE":"b","Partition":0,"Offset":3,"TimestampType":0}""", "61>62", "^$")]
     [InlineData(null, "jsonl", "", """{"Key":"a","Value":"b","Headers":[{"Key":"h","Value":"1"}]}""", "61>62", "^$")]
     [InlineData(null, "jsonl", "", """{"Time":1}""", "->7B2254696D65223A317D", "^$")]
-    [InlineData(null, "jsonl", "", """{"Key":"a"}""", "61>-", "it is a tombstone")]
+    [InlineData(null, "jsonl", "", """{"Key":"a"}""", "", "^refused .*No record has a value")]
     [InlineData(null, "jsonl", "", """{"key":"a","value":null}""", "61>-", "^$")]
     [InlineData(Closed, "csv", "as=events", "n\n+07.", "->#7B226E223A377D", "^$")]
     [InlineData(ProtoNested, "csv", "", "b.n,d\n+07.,.0", "->#000A020807", "^$")]
@@ -141,17 +141,17 @@ public sealed class WritePlanTests(SharedKafka shared)
     }
 
     [Fact]
-    public async Task Send_warns_of_the_schema_of_an_empty_topic()
+    public async Task An_argument_gets_the_schema_of_an_empty_topic()
     {
         using var scene = new WriteScene(shared, Order);
         string avro = await scene.CreateTopicAsync();
         string plain = await shared.CreateTopicAsync();
 
-        ToolResult warned = await shared.RunAsync("send", [avro, """{"order_id":7}"""]);
+        ToolResult encoded = await shared.RunAsync("send", [avro, """{"order_id":7}"""]);
         ToolResult silent = await shared.RunAsync("send", [plain, """{"order_id":7}"""]);
 
-        Assert.Equal(0, warned.ExitCode);
-        Assert.Contains("although the topic has a schema", warned.Error, StringComparison.Ordinal);
+        Assert.Equal("->#0E00", await scene.StoredAsync(shared.Kafka, avro));
+        Assert.Contains("encoded as Avro", encoded.Error, StringComparison.Ordinal);
         Assert.Equal((0, ""), (silent.ExitCode, silent.Error));
     }
 
@@ -182,11 +182,11 @@ public sealed class WritePlanTests(SharedKafka shared)
         WriteOutcome outcome = await scene.WriteEverywhereAsync(ending, text, "keyField=order_id");
 
         Assert.Equal("#0E00>#000807", outcome.Records);
-        Assert.Matches("^Line .: The key field fills only one field.*$", outcome.Said);
+        Assert.Equal("", outcome.Said);
     }
 
     [Theory]
-    [InlineData("auto", "->0807 ->#000808", "latest values have none")]
+    [InlineData("auto", "->0807", "^refused .*latest values have none")]
     [InlineData("schema", "->0807 ->0808", "^$")]
     public async Task A_schema_id_does_not_enter_an_unprefixed_topic_silently(string format, string records, string said)
     {
@@ -251,7 +251,7 @@ public sealed class WritePlanTests(SharedKafka shared)
     }
 
     [Fact]
-    public async Task Events_stay_text_in_a_topic_that_holds_text()
+    public async Task A_topic_with_a_schema_that_holds_text_needs_a_format()
     {
         using var scene = new WriteScene(shared, Referring);
         string topic = await scene.CreateTopicAsync();
@@ -261,13 +261,13 @@ public sealed class WritePlanTests(SharedKafka shared)
         ToolResult result = await call.StartAsync("send", "-b", shared.Address, topic, scene.RegistrySetting, "--file=-");
         string said = await scene.PostAsync($"{topic}/records", [.. """{"n":7}"""u8]);
 
-        Assert.All([result.Error, said], text => Assert.Contains("are text too", text));
-        Assert.Equal("->7B226E223A377D ->7B226E223A377D ->7B226E223A377D", await scene.StoredAsync(shared.Kafka, topic));
+        Assert.All([result.Error, said], text => Assert.Contains("its latest values are text", text));
+        Assert.Equal("->7B226E223A377D", await scene.StoredAsync(shared.Kafka, topic));
     }
 
     [Theory]
     [InlineData(1, "->0807 ->0807", "^(compat send: note: .*\n)+$")]
-    [InlineData(2, "->0807 ->#000807", "could not be read in time")]
+    [InlineData(2, "->0807", "could not be read in time")]
     public async Task A_slow_topic_does_not_change_its_format_silently(int missedDeadlines, string records, string said)
     {
         using var scene = new WriteScene(shared, Proto);

@@ -1,7 +1,6 @@
 using System.Globalization;
 using System.Text;
 using System.Text.Json;
-using System.Text.RegularExpressions;
 using Compat.Tools.Tests;
 
 namespace Compat.Operations.Tests.EntryPoints;
@@ -51,10 +50,8 @@ public sealed class WritePropertyTests(SharedKafka shared)
             WriteOutcome first = await scene.WriteEverywhereAsync("jsonl", JsonOf(rows), options);
             Assert.Equal(format == "auto", first.Records.Contains(">#", StringComparison.Ordinal));
 
-            // Protobuf's price is a float, and a cell that loses its cents gets a warning.
             WriteOutcome csv = await scene.WriteEverywhereAsync("csv", CsvOf(rows), options);
-            string said = schema == Protobuf ? Regex.Replace(csv.Said, "^.*\"price\" has .* its field rounds.*$", "") : csv.Said;
-            Assert.Equal(first, csv with { Said = said });
+            Assert.Equal(first, csv);
             await AssertRoundTripsAsync(scene, first, format);
 
             int broken = random.Next(Events);
@@ -143,7 +140,7 @@ public sealed class WritePropertyTests(SharedKafka shared)
 
         Assert.Equal(first, await scene.WriteEverywhereAsync("jsonl", read.Replace(source, "t")));
         Assert.Equal(first, await scene.WriteEverywhereAsync("jsonl", json.Replace(source, "t"), option));
-        Assert.Equal(first.Records, (await scene.WriteEverywhereAsync("csv", csv)).Records);
+        Assert.Equal(first.Records, (await scene.WriteEverywhereAsync("csv", csv, option)).Records);
 
         string copy = await scene.CreateTopicAsync();
         for (int offset = 0; offset < Events; offset++)

@@ -102,6 +102,15 @@ public sealed class CommandTests : IDisposable
     }
 
     [Fact]
+    public async Task A_named_file_of_an_unknown_kind_is_refused()
+    {
+        string file = Path.Combine(_directory.Path, "orders.xlsx");
+        File.WriteAllText(file, "PK");
+
+        await AssertRefusedAsync("this kind of file cannot be loaded", ["--from", file, "--dry-run", "--ephemeral"]);
+    }
+
+    [Fact]
     public void A_suggested_port_begins_a_free_range()
     {
         Assert.Equal(9192, PortOption.Suggest(refused: null, count: 1, port => port != 9195));

@@ -13,7 +13,6 @@ public class WarningTests
         [
             "timestamp of 30 seconds",
             "absence of an exact text",
-            "start offsets after a restore",
             "poison record of a client",
             "seeded poison record and one of a client",
         ];
@@ -22,8 +21,8 @@ public class WarningTests
 
         await Assert.AllAsync(names, async name =>
         {
-            Assert.Equal("passes with a warning", (await StrictCases.RunAsync(program, name, "strict")).Result);
-            Assert.Equal("fails", (await StrictCases.RunAsync(program, name, "warningsAsErrors")).Result);
+            Assert.Equal("passes with a warning", (await FindingCases.RunAsync(program, name, warningsAsErrors: false)).Result);
+            Assert.Equal("fails", (await FindingCases.RunAsync(program, name, warningsAsErrors: true)).Result);
         });
     }
 
@@ -33,6 +32,6 @@ public class WarningTests
         using var program = new ObservedProgram();
         await program.StartAsync();
 
-        Assert.Equal("passes", (await StrictCases.RunAsync(program, "seeded poison record", "warningsAsErrors")).Result);
+        Assert.Equal("passes", (await FindingCases.RunAsync(program, "seeded poison record", warningsAsErrors: true)).Result);
     }
 }

@@ -41,11 +41,11 @@ internal sealed class SentRecord(TestKafka kafka, SendRequest request)
         var plan = new WritePlan(this, options, warnings, nowMs: 0);
         if (key.Format.NeedsSchema() || value.Format.NeedsSchema())
         {
-            await LineReader.RunOnThread(() => plan.Prepare(line));
+            await LineReader.RunOnThread(() => plan.Check([line]));
         }
         else
         {
-            plan.Prepare(line);
+            plan.Check([line]);
         }
 
         CheckMissedSchemas();

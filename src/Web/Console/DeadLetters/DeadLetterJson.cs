@@ -47,6 +47,8 @@ internal sealed record RedriveRequest(
     JsonElement KeyAs,
     JsonElement ValueFrom,
     JsonElement ValueAs,
+    JsonElement HeadersFrom,
+    JsonElement HeadersAs,
     JsonElement Partitioner,
     JsonElement Copies,
     JsonElement Allow,

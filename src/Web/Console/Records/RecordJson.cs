@@ -76,6 +76,9 @@ internal sealed record OffsetState(
 
 internal sealed record SendReply(string Topic, long Count, long Skipped) : PlanReply
 {
+    /// <summary>The number of records for each partition, without those that may go to any.</summary>
+    public required Dictionary<int, long> Partitions { get; init; }
+
     /// <summary>The first 1,000, in the order of the input. A dry run has none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<RecordPlace>? Records { get; init; }

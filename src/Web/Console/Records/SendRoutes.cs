@@ -1,5 +1,4 @@
 using System.Runtime.InteropServices;
-using System.Text.Unicode;
 using Compat.Client.Producing;
 using Compat.Log;
 using Compat.Operations.Records;
@@ -53,7 +52,6 @@ internal static class SendRoutes
         TopicImage source = call.Topic(AclOperation.Read);
         TimeText times = ListRequest.TimesOf(call);
         RecordLine copy;
-        HashSet<string> alteredNames;
         using (StoredRecord stored = await StoredRecord.LoadAsync(call, source))
         {
             if (stored.States == RecordStates.Marker)
@@ -62,22 +60,16 @@ internal static class SendRoutes
             }
 
             copy = Copy(stored.Record);
-            alteredNames = AlteredHeaderNames(stored.Record);
         }
 
         string topic = RecordImporter.Check(() => ReadChanges(call, times)).Topic ?? source.Name;
         WriteOptions options = OptionsOf(call);
-        await RecordImporter.SendAsync(call, new ConsoleWriteTarget(call, topic, IdOrigin.SameCluster), options, warnings =>
+        await RecordImporter.SendAsync(call, new ConsoleWriteTarget(call, topic, IdOrigin.SameCluster), options, _ =>
         {
             RecordLine record = ReadChanges(call, times);
-            Complete(record.Key, copy.Key);
-            Complete(record.Value, copy.Value);
-            record.Headers ??= copy.Headers;
-            if (Array.Exists(record.Headers ?? [], header => alteredNames.Contains(header.Key)))
-            {
-                warnings.Add(record.Line, "A header's name is not valid UTF-8. The copy has the character U+FFFD for its invalid bytes.");
-            }
-
+            Complete(record.Key, copy.Key, topic == source.Name);
+            Complete(record.Value, copy.Value, topic == source.Name);
+            record.Headers = record.Headers is { } edited ? Array.ConvertAll(edited, header => WithStoredName(header, copy)) : copy.Headers;
             if (options.Partitioner is null && topic == source.Name && AreEqual(record.Key.Bytes, copy.Key.Bytes))
             {
                 record.Partition ??= (int)call.PathNumber("partition");
@@ -98,15 +90,15 @@ internal static class SendRoutes
             ?? throw ConsoleException.BadRequest($"partitioner must be {KeyPartitioner.Choices}, not {ConsoleException.Quote(name)}.");
     }
 
-    private static void Complete(LinePart part, LinePart stored)
+    private static void Complete(LinePart part, LinePart stored, bool staysInTopic)
     {
         if (!part.IsGiven)
         {
-            // The stored bytes are serialized already.
+            // The stored bytes are serialized already, and their own topic has them, whatever they are.
             part.Bytes = stored.Bytes;
             part.Subject = null;
             part.SchemaId = null;
-            part.Format = PayloadFormat.Auto;
+            part.Format = staysInTopic ? PayloadFormat.Text : PayloadFormat.Auto;
             part.Suffix = null;
         }
         else if (part.Bytes is not null)
@@ -115,6 +107,10 @@ internal static class SendRoutes
             part.IsEdit = true;
         }
     }
+
+    /// <summary>An editor shows U+FFFD for the bytes of a name that are not UTF-8.</summary>
+    private static RecordHeader WithStoredName(RecordHeader header, RecordLine stored) =>
+        Array.Find(stored.Headers!, each => each.Key == header.Key) is { BinaryKey: not null } original ? original with { Value = header.Value } : header;
 
     private static RecordLine Copy(in Record record)
     {
@@ -128,21 +124,6 @@ internal static class SendRoutes
         }
 
         return copy;
-    }
-
-    /// <summary>The producer takes names as strings, which cannot hold invalid UTF-8.</summary>
-    private static HashSet<string> AlteredHeaderNames(in Record record)
-    {
-        HashSet<string> names = [];
-        foreach (RecordHeaderView header in record.Headers)
-        {
-            if (!Utf8.IsValid(header.Key))
-            {
-                names.Add(header.ToHeader().Key);
-            }
-        }
-
-        return names;
     }
 
     private static RecordLine ReadChanges(ConsoleCall call, TimeText times)

@@ -12,7 +12,7 @@ public class ReleasedBehaviorTests
     private static IEnumerable<string> AllNames => ToolCases.Concat(CheckCases.All()).Select(each => each.Name);
 
     private static IEnumerable<BehaviorCase> ToolCases =>
-        [.. ControlCases.All(), .. StrictCases.All(), .. CommandCases.All(), .. SeedCases.All(), .. ReadCases.All(), .. WriteCases.All()];
+        [.. ControlCases.All(), .. FindingCases.All(), .. CommandCases.All(), .. SeedCases.All(), .. ReadCases.All(), .. WriteCases.All()];
 
     [Fact]
     public Task Commands_and_the_control_API_behave_as_recorded() => CompareAsync(ToolCases);

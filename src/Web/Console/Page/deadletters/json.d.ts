@@ -81,6 +81,8 @@ export interface RedriveRequest {
     keyAs?: unknown;
     valueFrom?: unknown;
     valueAs?: unknown;
+    headersFrom?: unknown;
+    headersAs?: unknown;
     partitioner?: unknown;
     copies?: unknown;
     allow?: unknown;

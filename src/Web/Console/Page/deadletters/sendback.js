@@ -97,7 +97,7 @@ export function SendSearched({ search = {}, ...rest }) {
                     <div class="stack">
                         <${Field} mono label="Topic from" hint="A JSON field such as source.topic, or header.NAME"
                             ...${bindEnvelope('topicFrom')} />
-                        ${[['Value', 'value'], ['Key', 'key']].map(([label, part]) => html`
+                        ${[['Value', 'value'], ['Key', 'key'], ['Headers', 'headers']].map(([label, part]) => html`
                             <div class="deadletters-fields deadletters-wide">
                                 <${Field} mono label=${`${label} from`} ...${bindEnvelope(`${part}From`)} />
                                 <${Field} label=${`${label} as`} options=${ENCODINGS} ...${bindEnvelope(`${part}As`)} />

@@ -91,6 +91,7 @@ export interface SendReply {
     topic: string;
     count: number;
     skipped: number;
+    partitions: Record<string, number>;
     records?: RecordPlace[];
     warnings?: string[];
 }

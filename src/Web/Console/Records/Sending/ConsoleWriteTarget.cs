@@ -1,3 +1,4 @@
+using Compat.Client.Cluster;
 using Compat.Log.Configuration;
 using Compat.Operations.Sending;
 using Compat.Operations.Values;
@@ -48,6 +49,8 @@ internal sealed class ConsoleWriteTarget : WriteTarget
     public override RemoteSchemas Registry => field ??= new CallSchemas(_call).Schemas;
 
     public override RemoteSchemas? RegistryOfIds => _call.Host.HasSchemas ? Registry : null;
+
+    public override KafkaClient KeyReader => _call.Client;
 
     public override TopicFormat Decide(bool isKey, FormatChoice choice)
     {

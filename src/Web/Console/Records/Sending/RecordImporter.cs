@@ -26,26 +26,24 @@ internal static class RecordImporter
             Inform = notes.Add,
             Allowed = options.Allowed,
         };
-        var plan = new WritePlan(target, options, warnings, call.NowMs, () => read(WriteWarnings.Silent()));
-        var tombstones = new TombstonePlacement(call.Client, target.Topic, call.Host.Time, warnings, call.Aborted)
+        var plan = new WritePlan(target, options, warnings, call.NowMs, call.Aborted);
+        await Worker.Compute(() => Check(() =>
         {
-            Partitioner = options.Partitioner,
-        };
-        var singleKey = new SingleKeyCheck(target.Topic, options.Partitioner, isCompacted: _ => Task.FromResult(true)) { HasSecondPass = true };
-        RecordLine? first = await Worker.Compute(() => Check(() => CheckAll(read(warnings), plan, tombstones, singleKey, call.Aborted)));
+            plan.Check(read(warnings));
+            return plan;
+        }));
         if (plan.Count + plan.Skipped == 0)
         {
             throw ConsoleException.BadRequest("""The body has no record. One looks like {"key":"42","value":"hello"}.""");
         }
 
-        if (target.Rules.IsCompacted && call.Caller.MayTopic(AclOperation.Read, target.Topic))
-        {
-            await singleKey.CompleteAsync(call.Client, call.Host.Time, warnings, call.Aborted);
-        }
-
         string[] details = [.. plan.Describe(), .. notes, .. lines];
         call.Expect("The topic's schema, its partitions or the warnings", $"{target.Partitions} {string.Join(' ', details)}");
-        var reply = new SendReply(target.Topic, plan.Count, plan.Skipped) { Warnings = lines.Count > 0 ? lines : null };
+        var reply = new SendReply(target.Topic, plan.Count, plan.Skipped)
+        {
+            Partitions = plan.Partitions.ToDictionary(),
+            Warnings = lines.Count > 0 ? lines : null,
+        };
         if (!call.DryRun)
         {
             if (target.CreatesTopic)
@@ -54,13 +52,13 @@ internal static class RecordImporter
             }
 
             ImportResult result = await Worker.Compute(
-                () => RecordImport.Apply(call.Client, target.Topic, plan, read(warnings).Where(plan.Prepare).Select(singleKey.Place).Select(tombstones.Place)));
+                () => RecordImport.Apply(call.Client, target.Topic, plan, plan.Write(read(warnings))));
             ThrowIfFailed(result.Tally, plan);
             reply = reply with { Records = [.. result.First.Select(each => new RecordPlace(each.Partition.Partition, each.Offset))] };
         }
 
-        string[] sentences = [Summarize(target, plan, tombstones.HasWarned ? null : first), .. details];
-        List<string>? command = SendCommand.Of(target.Topic, plan, first, options, call.Bootstrap);
+        string[] sentences = [Summarize(target, plan, lines.Count > 0 ? null : plan.First), .. details];
+        List<string>? command = SendCommand.Of(target.Topic, plan, plan.First, options, call.Bootstrap);
         await call.ReplyPlanAsync(string.Join(' ', sentences), command, reply, RecordJson.Default.SendReply);
     }
 
@@ -87,31 +85,6 @@ internal static class RecordImporter
         {
             throw ConsoleException.Unavailable(e.Message);
         }
-    }
-
-    /// <summary>Returns the first record to send.</summary>
-    private static RecordLine? CheckAll(
-        IEnumerable<RecordLine> records,
-        WritePlan plan,
-        TombstonePlacement tombstones,
-        SingleKeyCheck singleKey,
-        CancellationToken cancellation)
-    {
-        RecordLine? first = null;
-        foreach (RecordLine record in records)
-        {
-            cancellation.ThrowIfCancellationRequested();
-            if (plan.Add(record))
-            {
-                tombstones.Expect(record);
-                singleKey.Add(record);
-                first ??= record;
-            }
-        }
-
-        plan.Complete();
-        tombstones.Complete();
-        return first;
     }
 
     private static int PartitionsOf(ConsoleWriteTarget target, WritePlan plan) => Math.Max(target.Partitions, plan.NeededPartitions);

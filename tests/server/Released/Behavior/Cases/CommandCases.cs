@@ -22,7 +22,7 @@ internal static class CommandCases
     [
         .. Inspections.Select(line => new BehaviorCase($"{line} --output json", program => InspectAsync(program, line))),
         new("pull without DescribeConfigs", program => PullAsync(program)),
-        new("pull --strict without DescribeConfigs", program => PullAsync(program, "--strict")),
+        new("pull --strict", program => PullAsync(program, "--strict")),
         new("restore and save", program => RestoreAsync(program, hasAcls: false)),
         new("restore of ACLs without an authorizer", program => RestoreAsync(program, hasAcls: true)),
         new("run of a missing program", async program => Observe(await program.RunProcessAsync("run", "--", program.NewPath("missing")))),

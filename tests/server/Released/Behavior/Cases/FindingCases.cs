@@ -3,8 +3,8 @@ using Compat.Tools.Tests;
 
 namespace Compat.Server.Tests.Released.Behavior.Cases;
 
-/// <summary>Short tests on strict clusters. Each passes, passes with a warning, or fails.</summary>
-internal static class StrictCases
+/// <summary>Short tests on test clusters. Each passes, passes with a warning, or fails.</summary>
+internal static class FindingCases
 {
     private const string SeededPoison = "seeded poison record";
     private const string Count = """expect-count {"topic":"orders","count":1}""";
@@ -44,13 +44,13 @@ internal static class StrictCases
 
     public static IEnumerable<BehaviorCase> All() =>
     [
-        .. Steps.Keys.Select(name => new BehaviorCase($"strict {name}", program => RunAsync(program, name, "strict"))),
-        new("strict read and pull", RunCommandsAsync),
+        .. Steps.Keys.Select(name => new BehaviorCase($"test with {name}", program => RunAsync(program, name, warningsAsErrors: false))),
+        new("read --strict", RunCommandsAsync),
     ];
 
-    public static async Task<Observation> RunAsync(ObservedProgram program, string name, string option)
+    public static async Task<Observation> RunAsync(ObservedProgram program, string name, bool warningsAsErrors)
     {
-        Dictionary<string, object> options = new() { [option] = true, ["topics"] = JsonNode.Parse("""[{"topic":"orders"}]""")! };
+        Dictionary<string, object> options = new() { ["warningsAsErrors"] = warningsAsErrors, ["topics"] = JsonNode.Parse("""[{"topic":"orders"}]""")! };
         if (name.StartsWith(SeededPoison, StringComparison.Ordinal))
         {
             options["from"] = new[] { program.NewFile("orders.jsonl", """{"key":"a","value":"poison"}""") };
@@ -104,8 +104,7 @@ internal static class StrictCases
         (ObservedCluster cluster, string topic) = await SampleTopics.CreateAsync(program, "empty Avro");
         ToolResult sent = await cluster.RunAsync("send", topic, """{"id":1}""", "--registry");
         ToolResult read = await cluster.RunAsync("read", topic, "--registry", "--strict");
-        ToolResult pulled = await cluster.RunAsync("pull", topic, "--to", program.NewPath("copy.tar"), "--strict");
-        return new($"exit {sent.ExitCode} {read.ExitCode} {pulled.ExitCode}", Messages: sent.Error + read.Error + pulled.Error);
+        return new($"exit {sent.ExitCode} {read.ExitCode}", Messages: sent.Error + read.Error);
     }
 
     private static string Absence(string members) => $$"""expect-no-record {"topic":"orders",{{members}},"withinMs":0}""";
