@@ -50,7 +50,7 @@ public sealed class DoubtfulAssertionTests : IAsyncLifetime
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task An_absence_warns_if_old_start_offsets_hide_records(bool restores)
+    public async Task Old_start_offsets_hide_no_later_record(bool restores)
     {
         KafkaMoment empty = await _kafka.SnapshotAsync();
         await Orders.ProduceAsync(null, "old");
@@ -61,10 +61,9 @@ public sealed class DoubtfulAssertionTests : IAsyncLifetime
 
         await (restores ? _kafka.RestoreAsync(empty) : _kafka.DeleteTopicAsync("orders"));
         await Orders.ProduceAsync(null, "unwanted");
-        await changes.ShouldNotReceiveAsync(TimeSpan.Zero);
-        await (await Orders.FromNowAsync()).ShouldHaveAsync(0);
 
-        Assert.Contains("before a restore", Assert.Single(_kafka.Warnings), StringComparison.Ordinal);
+        await Assert.ThrowsAsync<KafkaAssertionException>(() => changes.ShouldNotReceiveAsync(TimeSpan.Zero));
+        await (await Orders.FromNowAsync()).ShouldHaveAsync(0);
     }
 
     [Theory]

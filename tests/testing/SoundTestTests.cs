@@ -20,20 +20,6 @@ public class SoundTestTests
         Assert.Null(await Record.ExceptionAsync(() => kafka.DisposeAsync().AsTask()));
     }
 
-    [Fact]
-    public async Task Start_offsets_from_before_a_restore_still_see_later_records()
-    {
-        await using TestKafka kafka = await TestKafka.StartAsync();
-        await kafka.CreateTopicAsync("orders");
-        var empty = await kafka.SnapshotAsync();
-        await kafka.Topic("orders").ProduceAsync("a", "old");
-        KafkaTopic later = await kafka.Topic("orders").FromNowAsync();
-        await kafka.RestoreAsync(empty);
-        await kafka.Topic("orders").ProduceAsync("b", "new");
-
-        await Assert.ThrowsAsync<KafkaAssertionException>(() => later.ShouldNotReceiveAsync(key: "b", within: TimeSpan.Zero));
-    }
-
     [Theory]
     [InlineData("read")]
     [InlineData("send")]

@@ -30,15 +30,15 @@ public sealed class PullMaskTests(SharedKafka shared)
         Assert.Equal(
             [(hash, """{"cards":[{"pin":"xxxxxx"}],"total":12.50}""", "trace=1,user=Xxxxxx"), (null, "xxxxxx xxxx", ""), (hash, null, ""), (null, $$"""{"buyer":"{{hash}}"}""", "")],
             file.Records.Select(record => (record.Key, record.Value, record.Headers)));
-        Assert.Equal(
-            $"""
-            compat pull: mask.yaml:3: the rule matched only in part: no record has seller
-            compat pull: mask.yaml:5: the rule matched nothing: no record has emial
-            compat pull: mask.yaml:6: the rule matched nothing: its patterns fit no pulled topic
-            compat pull: 1 value(s) of {people} were masked whole, because their fields cannot be read
-
-            """,
-            file.Result.Error);
+        string[] summary =
+        [
+            "mask.yaml:3: the rule matched only in part: no record has seller",
+            "mask.yaml:5: the rule matched nothing: no record has emial",
+            "mask.yaml:6: the rule matched nothing: its patterns fit no pulled topic",
+            "1 of them because their fields cannot be read",
+        ];
+        Assert.All(summary, line => Assert.Contains(line, file.Result.Out));
+        Assert.Equal("", file.Result.Error);
     }
 
     [Fact]
@@ -57,8 +57,8 @@ public sealed class PullMaskTests(SharedKafka shared)
 
         Assert.DoesNotContain("secre", file.Text, StringComparison.Ordinal);
         Assert.Equal(3, file.Records.DistinctBy(record => record.Key).Count());
-        Assert.Contains(
-            $"{people}: 3 whole key(s); Email, email in 3 value(s); original in 2 header(s); 1 whole header(s).", file.Result.Out);
+        Assert.Contains($"{people}: 3 whole key(s), 3 of them because their fields cannot be read", file.Result.Out);
+        Assert.Contains("; Email, email in 3 value(s); original in 2 header(s); 1 whole header(s)", file.Result.Out);
         Assert.Contains($"Not masked: {other}, because no record has a field", file.Result.Out);
         Assert.Contains($"Not masked: {other}, because no rule applies", limited.Result.Out);
     }

@@ -173,18 +173,18 @@ public sealed class PullToolTests(SharedKafka shared)
     }
 
     [Theory]
-    [InlineData("at>2026-05-01", 0, "begins after the end of that day in UTC. To compare with its start, write at>2026-05-01T00:00Z")]
-    [InlineData("at<=2026-05", 1, "includes all of that month in UTC. To compare with its start, write at<=2026-05-01T00:00Z")]
-    [InlineData("at>2026-05-01T00:00Z", 1, null)]
-    [InlineData("at>=2026-05-01", 1, null)]
-    public async Task A_date_with_two_meanings_prints_its_boundary(string filter, int records, string? boundary)
+    [InlineData("at>2026-05-01", 0)]
+    [InlineData("at<=2026-05", 1)]
+    [InlineData("at>2026-05-01T00:00Z", 1)]
+    [InlineData("at>=2026-05-01", 1)]
+    public async Task A_date_means_its_whole_day_or_month(string filter, int records)
     {
         string topic = await shared.CreateTopicAsync();
         await shared.Kafka.Topic(topic).ProduceAsync(null, """{"at":"2026-05-01T09:00:00Z"}""");
 
         PulledFile file = await PulledFile.PullAsync(shared.Address, [topic, "--where", filter]);
 
-        Assert.Equal((records, boundary is null ? "" : $"compat pull: {filter} {boundary}\n"), (file.Records.Count, file.Result.Error));
+        Assert.Equal((records, ""), (file.Records.Count, file.Result.Error));
     }
 
     [Fact]

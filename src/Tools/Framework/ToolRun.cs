@@ -45,7 +45,7 @@ public sealed class ToolRun
         && string.IsNullOrEmpty(Context.Variable("NO_COLOR")) && Context.Variable("TERM") != "dumb";
 
     /// <summary>The exit code after an error for which Kafka's tool exits with 0: 1 in strict mode.</summary>
-    public int LenientExitCode => Arguments.Has("strict") || Context.Variable("COMPAT_STRICT") is not (null or "" or "0" or "false") ? 1 : 0;
+    public int LenientExitCode => Arguments.Sequence.Contains("strict") || Context.Variable("COMPAT_STRICT") is not (null or "" or "0" or "false") ? 1 : 0;
 
     /// <summary>The admin call that Kafka names in a timeout, such as "listTopics".</summary>
     public string? Call { get; set; }

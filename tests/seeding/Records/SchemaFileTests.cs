@@ -110,17 +110,19 @@ public sealed class SchemaFileTests : IDisposable
     }
 
     [Fact]
-    public async Task JSON_for_a_topic_whose_schema_only_the_broker_has_is_a_warning()
+    public async Task JSON_for_a_topic_whose_schema_only_the_broker_has_needs_a_format()
     {
         Write("items.avsc", Item);
         await (await StartAsync(_data.Path)).DisposeAsync();
         File.Delete(Path.Combine(_folder.Path, "items.avsc"));
         Write("items.csv", "7,8");
         Write("seed.yaml", "files: { items.csv: { columns: [a, b], rename: { a: n, b: null } } }");
+        Exception refusal = await Assert.ThrowsAnyAsync<Exception>(() => StartAsync(_data.Path));
+        Write("seed.yaml", "files: { items.csv: { columns: [a, b], rename: { a: n, b: null }, valueFormat: text } }");
         await using TestKafka kafka = await StartAsync(_data.Path);
 
         Assert.Equal("""{"n":"7"}""", Assert.Single(await kafka.Topic("items").ReadAsync()).Value);
-        Assert.Contains(_log, line => line.Contains("although the registry has items-value", StringComparison.Ordinal));
+        Assert.Contains("The registry has items-value", refusal.Message, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -129,7 +131,6 @@ public sealed class SchemaFileTests : IDisposable
         Write("topics.json", """{"topics":{"items":{"partitions":2}}}""");
         Write("items.jsonl", """{"key":"a","value":"{\"n\":7}"}""");
         Write("items.csv", "n\n7");
-        Write("items.avsc", Item);
         Write("report.csv", "a,b\n1,2\n3");
         Write("draft.proto", "message {");
         Write("README.txt", "Start: compat --from .");

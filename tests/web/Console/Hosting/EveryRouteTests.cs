@@ -27,7 +27,7 @@ public class EveryRouteTests
         ["POST topics"] = """{"name":"new"}""",
         ["POST topics/{topic}/clone"] = """{"name":"new"}""",
         ["PATCH topics/{topic}"] = """{"settings":{"retention.ms":"1000"}}""",
-        ["POST topics/{topic}/records"] = """{"value":"new"}""",
+        ["POST topics/{topic}/records"] = """{"value":"new","valueFormat":"text"}""",
         ["POST groups/{group}/offsets"] = """{"to":"earliest"}""",
         ["POST groups/{group}/skip"] = """{"topic":"covert-topic","partition":0,"offset":1}""",
         ["POST schemas/{subject}"] = """{"schema":"{\"type\":\"record\",\"name\":\"R\",\"fields\":[]}"}""",
