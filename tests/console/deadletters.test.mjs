@@ -71,7 +71,7 @@ test('the preview shows what a search selects, and a mistake can be repeated', a
 
     const page = await openPage(t, broker, '#/topics/dead/0/0');
     await page.getByRole('group', { name: 'Value' }).getByText(String.raw`"München \"\\u00FC\u202E"`).waitFor();
-    await page.goto(`${broker.url}#/topics/dead?q=${encodeURIComponent('"Delay":5 -customer.id=7')}`);
+    await page.goto(`${broker.url}#/topics/dead?q=${encodeURIComponent('Delay:5 -customer.id=7')}`);
     await page.getByText('had the field customer.id.').waitFor();
     await page.getByText('whose field Delay contains "5"').waitFor();
 
@@ -85,7 +85,7 @@ test('the preview shows what a search selects, and a mistake can be repeated', a
     await dialog.getByText('durable inbox').waitFor();
     await dialog.getByLabel('Written by').selectOption('');
     await dialog.getByLabel('To topic').fill('orders');
-    await dialog.getByText('The partitioner is assumed to be murmur2_random.').waitFor();
+    await dialog.getByText('durable inbox').waitFor({ state: 'hidden' });
     assert.equal(await dialog.getByText('no reason given').count(), 0);
     const cutOff = await dialog.locator('select').evaluateAll(lists => lists.filter(list => {
         const width = list.clientWidth;
@@ -122,16 +122,16 @@ signal.pause()`);
     await dialog.getByText(/of dead-\d are left out, because an open transaction begins there/).waitFor();
 });
 
-test('a key in two partitions is warned of and marked', async t => {
+test('a key keeps its partition, and one in two partitions is marked', async t => {
     const broker = await startBroker(t, { settings: { 'num.partitions': 3, 'log.cleanup.policy': 'compact' } });
     await broker.kcat(['-P', '-t', 'prices', '-k', 'k0'], 'old\n');
     const page = await openPage(t, broker, '#/topics/prices?latest=true');
     await page.getByRole('button', { name: 'New record' }).click();
     const dialog = page.getByRole('dialog');
     await dialog.getByLabel('Key', { exact: true }).fill('k0');
-    await dialog.getByText('The record goes to partition 0, because the topic is compacted').waitFor();
+    await dialog.getByText('Put 1 in partition 0.').waitFor();
     await dialog.getByLabel('Partition', { exact: true }).fill('2');
-    await dialog.getByText(/The key has a value in partition 0, but this record goes to partition 2.*“Partition: 0”/).waitFor();
+    await dialog.getByText('Put 1 in partition 0.').waitFor({ state: 'hidden' });
     await dialog.getByRole('button', { name: 'Send', exact: true }).click();
 
     await page.getByRole('row', { name: /key also in partition 2.*old/ }).waitFor();

@@ -92,13 +92,14 @@ test('a header name that is too long to show is not cut', async t => {
     assert.deepEqual((await read(broker, 'names', 1)).headers, headers);
 });
 
-test('invalid UTF-8 in a header name, or in a value that is read as text, gets a warning', async t => {
+test('invalid UTF-8 stays in a header name, and gets a warning in a value that is read as text', async t => {
     await createTopic(broker, 'invalid');
     await run('sh', ['-c', String.raw`printf 'word \377' | kcat -b ${broker.bootstrap} -P -t invalid -H "$(printf 'n\377')=v"`]);
     const page = await openPage(t, broker, '#/topics/invalid');
     await openEditor(page, 'invalid', 0, '&valueFormat=text');
     await replaceWord(page, 'Value', 'word', 'other');
     const said = await send(page);
-    assert.match(said, /A header's name is not valid UTF-8/);
     assert.match(said, /The value loses bytes that you did not edit/);
+    const headers = await run('sh', ['-c', `kcat -b ${broker.bootstrap} -C -t invalid -o 1 -e -q -f %h | od -An -tx1`]);
+    assert.equal(headers.trim(), '6e ff 3d 76');
 });

@@ -39,7 +39,7 @@ internal static class EncodingRules
 
         if (!facts.Topic.HasSchema)
         {
-            bool lacksSchema = input is { IsEvent: true, IsKey: false } && policy.RequiresValueSchema;
+            bool lacksSchema = !input.IsKey && (input.IsEvent || input.IsObject) && policy.RequiresValueSchema;
             return lacksSchema ? new(EncodingAction.Refuse, TopicHasNoSchema) : Keep(input.IsCopy ? Stated : TopicHasNoSchema);
         }
 

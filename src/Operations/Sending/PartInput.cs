@@ -15,6 +15,9 @@ internal readonly record struct PartInput
     /// <summary>Whether it was stored before. An export keeps its bytes, unless the user asks for schemas.</summary>
     public bool IsCopy { get; init; }
 
+    /// <summary>Whether its text begins like a JSON object.</summary>
+    public bool IsObject { get; init; }
+
     public bool IsCsv { get; init; }
 
     /// <summary>Whether the record names its topic, as an export does.</summary>
@@ -64,6 +67,7 @@ internal readonly record struct PartInput
             IsKey = isKey,
             IsEvent = record.IsEvent,
             IsCopy = policy.Ids == IdOrigin.SameCluster || (record.Offset is not null && !policy.RequiresValueSchema),
+            IsObject = bytes is [(byte)'{', ..],
             IsCsv = record.Value.IsRow,
             HasOrigin = record.Topic is not null,
             Format = part.Format == PayloadFormat.Auto ? choice.Format : part.Format,

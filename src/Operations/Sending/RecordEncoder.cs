@@ -32,7 +32,10 @@ internal sealed class RecordEncoder
         _target = target;
         _warnings = warnings;
         _doubts = new AvroDoubts(
-            (text, cause) => warnings.Found(_line, text, cause), (question, text) => warnings.Doubt(question, _line, text, isError: true), warnings.Settle);
+            (text, cause) => warnings.Found(_line, text, cause), (question, text) => warnings.Doubt(question, _line, text, isError: true), warnings.Settle)
+        {
+            IsTest = target.Policy.Ids == IdOrigin.Test,
+        };
         _cells = new CellDoubts(warnings);
     }
 

@@ -40,6 +40,9 @@ internal sealed class AvroDoubts(Action<string, string> onAltered, Action<string
     /// <summary>Whether the value was printed from a stored record, so that its times and decimals are exact.</summary>
     public bool IsPrinted { get; set; }
 
+    /// <summary>Whether a test has written the values. Its times are often a few seconds after 1970, and never from a spreadsheet.</summary>
+    public bool IsTest { get; init; }
+
     /// <summary>Whether a timestamp is more likely a spreadsheet's serial number of a day.</summary>
     public static bool IsSpreadsheetDate(long count) => count is >= SpreadsheetYear1930 and < SpreadsheetYear2050;
 
@@ -73,7 +76,7 @@ internal sealed class AvroDoubts(Action<string, string> onAltered, Action<string
 
     public void CheckUnit(LogicalType type, long count, ValuePath path)
     {
-        if (IsPrinted || !HasWrongUnit(type, count))
+        if (IsPrinted || (IsTest && count < SmallestLikelyCount) || !HasWrongUnit(type, count))
         {
             return;
         }

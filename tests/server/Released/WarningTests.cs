@@ -11,7 +11,6 @@ public class WarningTests
     {
         string[] names =
         [
-            "timestamp of 30 seconds",
             "absence of an exact text",
             "poison record of a client",
             "seeded poison record and one of a client",

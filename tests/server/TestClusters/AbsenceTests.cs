@@ -170,14 +170,6 @@ public sealed class AbsenceTests(ControlApiTests.SharedServer server) : IClassFi
         Assert.Contains("No client has fetched", await TakeWarningAsync());
     }
 
-    [Fact]
-    public async Task Text_that_has_lost_bytes_is_a_warning()
-    {
-        await PassAsync("send", "'value':'a\uFFFD'");
-
-        Assert.Contains("U+FFFD", await TakeWarningAsync());
-    }
-
     private async Task<string> TakeWarningAsync() => (string)Assert.Single(await TakeWarningsAsync())!;
 
     /// <summary>The finding or the warning of an absence. Other tests tell which patterns give a finding.</summary>

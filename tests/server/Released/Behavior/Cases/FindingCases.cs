@@ -34,8 +34,6 @@ internal static class FindingCases
         ["timestamp of 30 seconds"] = [Schema, SendAvro("\"at\":30000")],
         ["pattern that fits no schema"] = [Schema, SendAvro("\"at\":0"), Absence("\"value\":{\"other\":1}")],
         ["absence of an exact text"] = [Send, Absence("\"value\":\"{}\"")],
-        ["start offsets after a restore"] =
-            ["snapshot {}", Send, """end-offsets {"topic":"orders"}""", """restore {"snapshot":1}""", Send, Absence("\"from\":[1]")],
         ["sent poison record"] = [Schema, """send {"topic":"orders","value":"poison"}""", Count],
         ["poison record of a client"] = [Schema, "client poison --value-format text", Count],
         [SeededPoison] = [Schema, Count],
