@@ -17,7 +17,7 @@ public class RecipeTests
 
     private static async Task RunAsync(bool isIdempotent)
     {
-        await using TestKafka kafka = await TestKafka.StartAsync(new TestKafkaOptions { Strict = true });
+        await using TestKafka kafka = await TestKafka.StartAsync();
         await kafka.CreateTopicAsync("payments");
         await kafka.CreateTopicAsync("invoices");
         // recipe

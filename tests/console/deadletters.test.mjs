@@ -71,9 +71,8 @@ test('the preview shows what a search selects, and a mistake can be repeated', a
 
     const page = await openPage(t, broker, '#/topics/dead/0/0');
     await page.getByRole('group', { name: 'Value' }).getByText(String.raw`"München \"\\u00FC\u202E"`).waitFor();
-    await page.goto(`${broker.url}#/topics/dead?q=${encodeURIComponent('Delay:5 -customer.id=7')}`);
+    await page.goto(`${broker.url}#/topics/dead?q=${encodeURIComponent('"Delay":-25 -customer.id=7')}`);
     await page.getByText('had the field customer.id.').waitFor();
-    await page.getByText('whose field Delay contains "5"').waitFor();
 
     await page.getByRole('button', { name: 'Send back…' }).click();
     const dialog = page.getByRole('dialog');

@@ -1,4 +1,3 @@
-using Compat.Tests;
 using Compat.Tools.Tests;
 using Xunit.Sdk;
 using Xunit.v3;

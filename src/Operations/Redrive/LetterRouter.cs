@@ -1,6 +1,5 @@
 using Compat.Client.Admin;
 using Compat.Client.Cluster;
-using Compat.Client.Producing;
 using Compat.Operations.Findings;
 using Compat.Operations.Sending;
 using Compat.Operations.Values;

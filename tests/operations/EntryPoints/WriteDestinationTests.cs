@@ -1,4 +1,3 @@
-using System.Text.Json;
 using Compat.Testing;
 using Compat.Tools.Tests;
 using Compat.Web.Tests.Console;

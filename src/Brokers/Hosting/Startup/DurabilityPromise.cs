@@ -2,7 +2,6 @@ using System.Globalization;
 using Compat.Log;
 using Compat.Log.Configuration;
 using Compat.Replication.Metadata;
-using Compat.Wire;
 
 namespace Compat.Brokers.Hosting;
 

@@ -56,8 +56,7 @@ function passed(feed) {
  * @param {{feed: Feed, view: View, bounds: import('./json.js').Bounds | undefined}} props
  */
 export function Doubts({ feed, view: { scope }, bounds }) {
-    const isPasted = (/** @type {string} */ text) => /^-?"[^"]*":["\d-]/.test(text);
-    const terms = feed.items.length > 0 ? feed.terms.filter(term => (term.absence && !term.fieldSeen) || isPasted(term.text)) : [];
+    const terms = feed.items.length > 0 ? feed.terms.filter(term => term.absence && !term.fieldSeen) : [];
     const blocked = (scope.committed || scope.latest ? bounds?.partitions ?? [] : [])
         .filter(({ partition }) => !scope.partition || scope.partition.split(',').includes(String(partition)))
         .filter(({ stable, highWatermark }) => stable < highWatermark);

@@ -29,7 +29,8 @@ public final class JupiterTests {
     public static Optional<CompatKafka> compatKafka(ExtensionContext context) {
         List<CompatKafka> all = annotations(context);
         boolean isEmbedded = context.getStore(NAMESPACE).get(EMBEDDED) != null;
-        return all.stream().filter(JupiterTests::selectsCluster).findFirst().or(() -> isEmbedded ? Optional.empty() : all.stream().findFirst());
+        return all.stream().filter(JupiterTests::selectsCluster).findFirst()
+                .or(() -> isEmbedded ? Optional.empty() : all.stream().findFirst());
     }
 
     /** Returns the findings that the test and its classes allow. */
@@ -80,7 +81,8 @@ public final class JupiterTests {
 
     private static boolean selectsCluster(CompatKafka annotation) {
         boolean hasOptions = annotation.brokers() != 1 || annotation.port() != 0 || annotation.shared() || annotation.attach()
-                || annotation.topics().length + annotation.settings().length + annotation.seed().length > 0 || !annotation.release().isEmpty();
+                || annotation.topics().length + annotation.settings().length + annotation.seed().length > 0
+                || !annotation.release().isEmpty();
         return hasOptions || annotation.allow().length == 0 && !annotation.warningsAsErrors();
     }
 
