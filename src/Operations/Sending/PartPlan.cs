@@ -55,12 +55,26 @@ internal sealed class PartPlan(TopicLookup lookup, WriteWarnings warnings)
                 throw new LineException(record.Line, _messages.Refusal(decision, facts));
             }
 
+            CheckMessageApplies(record, decision, input, facts);
             _messages.Report(record.Line, decision, input, facts);
             return Apply(record, part, decision, input, facts);
         }
         catch (SchemaException e)
         {
             throw new LineException(record.Line, $"The {Side} cannot be serialized. {e.Message}");
+        }
+    }
+
+    private void CheckMessageApplies(RecordLine record, EncodingDecision decision, in PartInput input, PartFacts facts)
+    {
+        if (lookup.Choice.Message is not { } message || input.IsSerialized || input.IsCopy)
+        {
+            return;
+        }
+
+        if (decision.Schema == SchemaOrigin.None || facts.SchemaOf(decision.Schema) is { Schema.Type: not SchemaType.Protobuf })
+        {
+            throw new LineException(record.Line, $"The {Side} gets no Protobuf schema, so it has no message. Do not use {warnings.Spell($"{Side}Message", message)}.");
         }
     }
 

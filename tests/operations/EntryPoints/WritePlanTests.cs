@@ -50,6 +50,8 @@ public sealed class WritePlanTests(SharedKafka shared)
 
     [Theory]
     [InlineData(Order, "jsonl", "", """{"order_id":7}""", "->#0E00", "^$")]
+    [InlineData(Order, "jsonl", "valueMessage=Order", """{"order_id":7}""", "", "^refused .*no Protobuf schema")]
+    [InlineData(null, "jsonl", "valueMessage=Order", """{"order_id":7}""", "", "^refused .*no Protobuf schema")]
     [InlineData(Order, "csv", "", "Order ID,NOTE\n7,a", "->#0E020261", "^$")]
     [InlineData(Order, "csv", "columns=order_id,note", "7,a\n8,", "->#0E020261 ->#1000", "^$")]
     [InlineData(Order, "csv", "rename=No=order_id,x=", "No,x\n7,a", "->#0E00", "^$")]
