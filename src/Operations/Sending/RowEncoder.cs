@@ -107,7 +107,7 @@ internal sealed partial class RowEncoder
             return "null";
         }
 
-        if (isEmpty && !isText)
+        if (isEmpty && (!isText || forms.HasFlag(CellForms.Unset)))
         {
             return null;
         }

@@ -28,6 +28,9 @@ internal enum CellForms
 
     /// <summary>Certain strings, such as times, symbols or bytes, in which a leading zero matters.</summary>
     Code = 64,
+
+    /// <summary>A string that is left out for an empty cell, unless the cell has quotes.</summary>
+    Unset = 128,
 }
 
 /// <summary>How a field stores a number.</summary>
@@ -228,6 +231,7 @@ internal static class SchemaFields
     {
         { IsRepeated: true } => CellForms.Container,
         { Kind: FieldKind.Bool } or { Type.FullName: "google.protobuf.BoolValue" } => CellForms.Boolean,
+        { Oneof: null } and ({ Kind: FieldKind.String } or { Type.FullName: "google.protobuf.StringValue" }) => CellForms.Text | CellForms.Unset,
         { Type.FullName: "google.protobuf.StringValue" or "google.protobuf.Value" } => CellForms.None,
         { Type.FullName: "google.protobuf.Timestamp" } => CellForms.Timestamp,
         { IsMessage: true } => CellForms.Container,

@@ -40,6 +40,8 @@ public sealed class WritePlanTests(SharedKafka shared)
           "fields":[{"name":"id","type":"int"},{"name":"friend","type":["null","Buyer"]}]}]}]}
         """;
 
+    private const string ProtoNote = """syntax = "proto3"; message A { int32 n = 1; optional string note = 2; }""";
+
     private const string ProtoNested = """syntax = "proto3"; message A { B b = 1; double d = 2; } message B { optional int32 n = 1; }""";
     private const string OpenNested = """{"properties":{"a":{"properties":{"n":{"type":"integer"}}}}}""";
     private const string RequiredNested = """{"properties":{"a":{"properties":{"n":{"type":"integer"}}}},"required":["a"]}""";
@@ -52,6 +54,7 @@ public sealed class WritePlanTests(SharedKafka shared)
     [InlineData(Order, "jsonl", "", """{"order_id":7}""", "->#0E00", "^$")]
     [InlineData(Order, "jsonl", "valueMessage=Order", """{"order_id":7}""", "", "^refused .*no Protobuf schema")]
     [InlineData(null, "jsonl", "valueMessage=Order", """{"order_id":7}""", "", "^refused .*no Protobuf schema")]
+    [InlineData(ProtoNote, "csv", "", "n,note\n1,\"\"\n1,\n1,\" \"", "->#0008011200 ->#000801 ->#000801120120", "^$")]
     [InlineData(Order, "csv", "", "Order ID,NOTE\n7,a", "->#0E020261", "^$")]
     [InlineData(Order, "csv", "columns=order_id,note", "7,a\n8,", "->#0E020261 ->#1000", "^$")]
     [InlineData(Order, "csv", "rename=No=order_id,x=", "No,x\n7,a", "->#0E00", "^$")]
