@@ -43,7 +43,7 @@ public class ConsoleListenerTests
         Assert.Equal(withoutLogin, (await http.GetAsync("/")).StatusCode);
         Assert.Equal(withoutLogin, (await http.As("alice", "wrong").AskAsync("GET", "")).Status);
         Assert.Equal(user, (await http.As("alice", "alice-pw").JsonAsync("")).GetProperty("user").GetString());
-        Assert.Equal(user == "alice", kafka.Log.Lines.Any(line => line.StartsWith("A login to the console", StringComparison.Ordinal)));
+        Assert.Equal(user == "alice", kafka.Log.Lines.Any(line => line.StartsWith("An HTTP login", StringComparison.Ordinal)));
         Assert.EndsWith($"; console {url}", kafka.Brokers[0].DescribeStart(TimeSpan.Zero), StringComparison.Ordinal);
         if (protocol.EndsWith("SSL", StringComparison.Ordinal))
         {
