@@ -142,10 +142,12 @@ public sealed class WritePropertyTests(SharedKafka shared)
         Assert.Equal(first, await scene.WriteEverywhereAsync("jsonl", json.Replace(source, "t"), option));
         Assert.Equal(first.Records, (await scene.WriteEverywhereAsync("csv", csv, option)).Records);
 
+        // The consumers of an empty topic with a subject expect a schema id, so bytes without one need a format.
+        string asStored = format == "unprefixed" ? "?valueFormat=text" : "";
         string copy = await scene.CreateTopicAsync();
         for (int offset = 0; offset < Events; offset++)
         {
-            await scene.PostAsync($"{source}/records/0/{offset}/resend", Encoding.UTF8.GetBytes($$"""{"topic":"{{copy}}"}"""));
+            await scene.PostAsync($"{source}/records/0/{offset}/resend{asStored}", Encoding.UTF8.GetBytes($$"""{"topic":"{{copy}}"}"""));
         }
 
         Assert.Equal(first.Records, await scene.StoredAsync(shared.Kafka, copy));
