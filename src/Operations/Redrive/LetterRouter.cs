@@ -121,7 +121,10 @@ internal sealed class LetterRouter(KafkaClient client, RedriveOptions options, E
         }
 
         string? doubt = keys.FindDoubt(key, isTombstone: false, (name, value) => $"--{name} {value}");
-        return (keys.HolderOf(key) ?? keys.Partitioner.PartitionOf(key, partitions) ?? byPlace, doubt?.TrimEnd('.'));
+
+        // Without compaction, the record belongs where the application's next record with its key will go.
+        int? holder = keys.IsCompacted ? keys.HolderOf(key) : null;
+        return (holder ?? keys.Partitioner.PartitionOf(key, partitions) ?? byPlace, doubt?.TrimEnd('.'));
     }
 
     private static bool HasOnlySchemaIds(StoredSample sample)

@@ -29,7 +29,6 @@ internal sealed class KeyPlacement(KeyPartitioner? chosen, KeyPartitioner usual)
     private readonly Dictionary<UInt128, (int Last, int[] WithValue)> _places = [];
     private readonly Dictionary<KeyPartitioner, long> _explained = KeyPartitioner.All.ToDictionary(each => each, _ => 0L);
     private long _keyedRecords;
-    private bool _isCompacted;
     private string? _problem;
 
     /// <summary>The partitioner of new keys.</summary>
@@ -37,6 +36,9 @@ internal sealed class KeyPlacement(KeyPartitioner? chosen, KeyPartitioner usual)
 
     /// <summary>The topic's partitions; 0 if it does not exist.</summary>
     public int Partitions { get; private set; }
+
+    /// <summary>Whether the topic keeps only the latest value of each key.</summary>
+    public bool IsCompacted { get; private set; }
 
     /// <summary>Reads the topic within the limits. A failure is no error, because a producer need not have the right to read.</summary>
     /// <param name="client">The client.</param>
@@ -47,7 +49,7 @@ internal sealed class KeyPlacement(KeyPartitioner? chosen, KeyPartitioner usual)
     {
         using var deadline = new CancellationTokenSource(TimeSpan.FromSeconds(MaxSeconds), client.Time);
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellation, deadline.Token);
-        _isCompacted = isCompacted;
+        IsCompacted = isCompacted;
         try
         {
             client.Metadata.Invalidate(topic);
@@ -55,7 +57,7 @@ internal sealed class KeyPlacement(KeyPartitioner? chosen, KeyPartitioner usual)
             Partitions = partitions.Count;
             if (Partitions > 1)
             {
-                _isCompacted = isCompacted || (await TopicRules.ReadAsync(client, topic, stop.Token)).IsCompacted;
+                IsCompacted = isCompacted || (await TopicRules.ReadAsync(client, topic, stop.Token)).IsCompacted;
                 await ScanAsync(client, partitions, stop.Token);
             }
         }
@@ -91,7 +93,7 @@ internal sealed class KeyPlacement(KeyPartitioner? chosen, KeyPartitioner usual)
     /// <summary>Why a record of a compacted topic may leave an older value of its key behind; null if it does not.</summary>
     public string? FindDoubt(ReadOnlyMemory<byte> key, bool isTombstone, Func<string, string, string> spell)
     {
-        if (!_isCompacted || Partitions <= 1)
+        if (!IsCompacted || Partitions <= 1)
         {
             return null;
         }
@@ -111,19 +113,19 @@ internal sealed class KeyPlacement(KeyPartitioner? chosen, KeyPartitioner usual)
 
     private async Task ScanAsync(KafkaClient client, List<TopicPartition> partitions, CancellationToken cancellation)
     {
-        if (chosen is not null && !_isCompacted)
+        if (chosen is not null && !IsCompacted)
         {
             return;
         }
 
         List<PartitionRange> ranges = await RangeReader.ListAsync(client, partitions, cancellation);
         long latest = Math.Max(LeastLatestOfPartition, LatestRecords / Partitions);
-        IEnumerable<PartitionRange> read = _isCompacted ? ranges : ranges.Select(range => range with { Start = Math.Max(range.Start, range.End - latest) });
+        IEnumerable<PartitionRange> read = IsCompacted ? ranges : ranges.Select(range => range with { Start = Math.Max(range.Start, range.End - latest) });
         await using var reader = new RangeReader(client, new ReaderOptions { ReadCommitted = true }, read);
         long bytes = 0;
         while (await reader.ReadAsync(cancellation) is { } records)
         {
-            if (bytes >= (_isCompacted ? MaxBytes : MaxLatestBytes))
+            if (bytes >= (IsCompacted ? MaxBytes : MaxLatestBytes))
             {
                 _problem = $"it ended after {bytes >> 20} MB";
                 return;
