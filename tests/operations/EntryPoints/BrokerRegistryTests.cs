@@ -29,7 +29,7 @@ public sealed class BrokerRegistryTests(SharedKafka shared)
         Assert.Equal("->#0E ->#10", await scene.StoredAsync(shared.Kafka, topic));
         Assert.Equal("""{"id":8}""", found.Out[found.Out.IndexOf('{')..].TrimEnd());
         Assert.Equal((0, ""), (found.ExitCode, found.Error));
-        Assert.Matches("^\0.*\u0010$", forScript.Out);
+        Assert.Matches("(?s)^\0.*\u0010$", forScript.Out);
     }
 
     [Fact]

@@ -161,6 +161,11 @@ public sealed class WriteLawTests
         bool deletes = isCompacted && dice.OneIn(3);
         string lines = string.Concat(expected.Keys.Select((key, line) => $"{key}:{(deletes && line > 0 ? "null" : "{}")}\n"));
         Way? way = dice.Pick<Way?>(Way.File, Way.Pipe, Way.Console, Way.Arguments, null);
+        if (way is null && !isCompacted)
+        {
+            // Such a redrive follows only the partitioner.
+            expected.Remove("own");
+        }
 
         Verdict verdict = way is { } sent ? await bench.WriteAsync(sent, topic, new Input("t.txt", lines)) : await RedriveAsync();
 
