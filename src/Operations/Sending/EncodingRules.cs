@@ -40,7 +40,12 @@ internal static class EncodingRules
         if (!facts.Topic.HasSchema)
         {
             bool lacksSchema = !input.IsKey && (input.IsEvent || input.IsObject) && policy.RequiresValueSchema;
-            return lacksSchema ? new(EncodingAction.Refuse, TopicHasNoSchema) : Keep(input.IsCopy ? Stated : TopicHasNoSchema);
+            if (lacksSchema)
+            {
+                return new(EncodingAction.Refuse, TopicHasNoSchema);
+            }
+
+            return Keep(input.IsCopy ? Stated : TopicHasNoSchema);
         }
 
         if (input.IsCopy)

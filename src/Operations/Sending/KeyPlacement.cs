@@ -162,7 +162,8 @@ internal sealed class KeyPlacement(KeyPartitioner? chosen, KeyPartitioner usual)
             }
 
             int[] others = place.WithValue is null ? [] : Array.FindAll(place.WithValue, holder => holder != partition);
-            _places[hash] = (partition, record.IsValueNull ? others : others.Length == 0 ? onlyHere : [.. others, partition]);
+            int[] withThis = others.Length == 0 ? onlyHere : [.. others, partition];
+            _places[hash] = (partition, record.IsValueNull ? others : withThis);
         }
 
         return bytes;
