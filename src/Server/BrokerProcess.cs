@@ -201,10 +201,22 @@ internal static class BrokerProcess
             : configs;
     }
 
-    private static SecureStart? SecureOf(CommandLine line) =>
-        SecureUsers.Read(line, HostMachine.ReadEnvironment()) is { Count: > 0 } users
-            ? new SecureStart(users, new SettingFiles(), HostMachine.Time) { HasAwsIam = line.HasAwsIam }
-            : null;
+    private static SecureStart? SecureOf(CommandLine line)
+    {
+        IReadOnlyDictionary<string, string> environment = HostMachine.ReadEnvironment();
+        if (SecureUsers.Read(line, environment) is not { Count: > 0 } users)
+        {
+            bool hasSecret = environment.GetValueOrDefault(ClusterSecret.Variable, "").Length > 0;
+            return hasSecret && !line.ChecksHealth ? throw new FormatException($"{ClusterSecret.Variable} is set, so the broker needs --secure") : null;
+        }
+
+        return new SecureStart(users, new SettingFiles(), HostMachine.Time)
+        {
+            HasAwsIam = line.HasAwsIam,
+            Secret = ClusterSecret.Read(line.ClusterSecretFile, environment),
+            CertificateFolder = line.CertificateFolder is { } folder ? Path.GetFullPath(HostMachine.Paths.Resolve(folder)) : null,
+        };
+    }
 
     private static IReadOnlyList<Broker> CreateBrokers(
         IReadOnlyList<BrokerConfig> configs, ImageSettings image, ContainerStart? container, StartGate? gate, bool isEphemeral,

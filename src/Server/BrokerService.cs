@@ -131,10 +131,24 @@ internal sealed partial class BrokerService : IHostedService
         {
             _log.WritePlain(StartScreen.Describe(_brokers));
         }
+
+        if (_brokers is [{ Config.Quorum.HasOthers: true } node])
+        {
+            node.Options.Time.StartWork("return to the cluster", OnFailure.Continue, () => ReturnAsync(node, _lifetime.ApplicationStopping), _lifetime.ApplicationStopping);
+        }
+        else if (ServiceManager.IsListening)
+        {
+            ServiceManager.ReportReady();
+        }
     }
 
     public async Task StopAsync(CancellationToken cancellationToken)
     {
+        if (ServiceManager.IsListening)
+        {
+            ServiceManager.ReportStopping();
+        }
+
         _control?.Dispose();
         foreach (IAsyncDisposable port in _clusterIdPorts)
         {
@@ -176,6 +190,31 @@ internal sealed partial class BrokerService : IHostedService
         Failure = failure;
         LogFatal(failure);
         _lifetime.StopApplication();
+    }
+
+    /// <summary>Reports a node of a larger cluster as ready once its replicas are in sync, and takes its leaderships back.</summary>
+    private static async Task ReturnAsync(Broker node, CancellationToken stopping)
+    {
+        BrokerParts parts = node.Parts;
+        if (!await parts.Loader.WaitUntilAsync(image => !parts.CatchUp.IsBehind(image), stopping))
+        {
+            return;
+        }
+
+        if (ServiceManager.IsListening)
+        {
+            ServiceManager.ReportReady();
+        }
+
+        // Partitions without a leader follow when they have one.
+        bool isComplete = parts.CatchUp.IsComplete(parts.Image);
+        await ReclaimAsync();
+        if (!isComplete && await parts.Loader.WaitUntilAsync(parts.CatchUp.IsComplete, stopping))
+        {
+            await ReclaimAsync();
+        }
+
+        Task ReclaimAsync() => PreferredLeaders.AreAutomatic(node) ? PreferredLeaders.ReclaimAsync(parts, stopping) : Task.CompletedTask;
     }
 
     private void OpenClusterIdPorts()

@@ -5,6 +5,7 @@ using Compat.Brokers.Hosting;
 using Compat.Images.LegacyTools;
 using Compat.Platform.Network;
 using Compat.Platform.Processes;
+using Compat.Seeding.Applying;
 using Compat.Server.Commands;
 using Compat.Server.Settings;
 using Compat.Server.States;
@@ -95,6 +96,8 @@ internal static class ToolProcess
             StartBroker = StartBroker,
             HostTestClusters = HostTestClusters,
             SaveOrRestore = StateCommand.Run,
+            RestoreCluster = (context, arguments) => StateCommand.RestoreClusterAsync(context, arguments),
+            Apply = (context, options) => ClusterApply.RunAsync(context, options),
             DeclareOtherCommands = () => new() { ["start"] = BrokerCommands.DeclareBroker(), [BrokerCommands.Status] = BrokerCommands.DeclareStatus() },
             Interrupted = interruption.Token,
         });

@@ -8,6 +8,7 @@ using Compat.Tools.Features;
 using Compat.Tools.Framework;
 using Compat.Tools.Groups;
 using Compat.Tools.Looking;
+using Compat.Tools.Maintenance;
 using Compat.Tools.Nodes;
 using Compat.Tools.Partitions;
 using Compat.Tools.Producing;
@@ -105,6 +106,7 @@ public static class ToolList
         new("transactions", TransactionsTool.Declare),
 
         // Administration
+        new("apply", ApplyTool.Declare, IsKafkaTool: false),
         new("configs", ConfigsTool.Declare),
         new("acls", AclsTool.Declare),
         new("log-dirs", LogDirsTool.Declare),

@@ -1,9 +1,11 @@
+using System.Text;
 using Compat.Brokers.Configuration;
 using Compat.Brokers.Health;
 using Compat.Brokers.Hosting;
 using Compat.Brokers.Http;
 using Compat.Brokers.Metrics;
 using Compat.Brokers.Views;
+using Compat.Client.Admin;
 using Compat.Platform.Network;
 using Compat.Web.Console.Api;
 using Compat.Web.Routing;
@@ -26,6 +28,7 @@ public static class MetricsSite
             new("GET", "/metrics", RequireLogin(broker, context => WriteMetricsAsync(context, monitoring))),
             new("GET", "/health/live", context => context.Response.SendTextAsync(StatusCodes.Status200OK, "alive\n")),
             new("GET", "/health/ready", context => WriteHealthAsync(context, monitoring)),
+            new("GET", "/health/cluster", context => WriteClusterHealthAsync(context, monitoring)),
             // Redpanda's routes, which the health checks of its compose files request.
             new("GET", "/v1/status/ready", context => WriteHealthAsync(context, monitoring)),
             new("GET", "/v1/cluster/health_overview", context => WriteOverviewAsync(context, monitoring)),
@@ -117,18 +120,28 @@ public static class MetricsSite
     private static async Task WriteHealthAsync(HttpContext context, Monitoring monitoring)
     {
         HealthReport report = await monitoring.CheckAsync(context.RequestAborted);
-        await context.Response.SendTextAsync(StatusOf(report), report.Text);
+        await context.Response.SendTextAsync(StatusOf(report.IsHealthy), report.Text);
+    }
+
+    private static async Task WriteClusterHealthAsync(HttpContext context, Monitoring monitoring)
+    {
+        ClusterHealth? health = await monitoring.CheckClusterAsync(context.RequestAborted);
+        await context.Response.SendTextAsync(StatusOf(health?.IsHealthy == true), $"{health?.Summary ?? "this node is starting"}\n");
     }
 
     private static async Task WriteOverviewAsync(HttpContext context, Monitoring monitoring)
     {
-        HealthReport report = await monitoring.CheckAsync(context.RequestAborted);
+        HealthReport node = await monitoring.CheckAsync(context.RequestAborted);
+        ClusterHealth? cluster = await monitoring.CheckClusterAsync(context.RequestAborted);
+        bool isHealthy = node.IsHealthy && cluster?.IsHealthy == true;
+        IEnumerable<string> reasons = cluster?.Problems.Select(problem => $"\"{problem.Code}\"").Distinct() ?? [];
 
-        // Health checks search for Redpanda's exact bytes, including the space.
-        byte[] body = (report.IsHealthy ? """{"is_healthy": true}"""u8 : """{"is_healthy": false}"""u8).ToArray();
-        await context.Response.SendAsync(StatusOf(report), "application/json", body);
+        // Health checks search for Redpanda's exact bytes, including the space. All values are numbers or our own words.
+        string body = $$"""
+            {"is_healthy": {{(isHealthy ? "true" : "false")}}, "unhealthy_reasons": [{{string.Join(", ", reasons)}}], "nodes_down": [{{string.Join(", ", cluster?.NodesDown ?? [])}}]}
+            """;
+        await context.Response.SendAsync(StatusOf(isHealthy), "application/json", Encoding.UTF8.GetBytes(body));
     }
 
-    private static int StatusOf(HealthReport report) =>
-        report.IsHealthy ? StatusCodes.Status200OK : StatusCodes.Status503ServiceUnavailable;
+    private static int StatusOf(bool isHealthy) => isHealthy ? StatusCodes.Status200OK : StatusCodes.Status503ServiceUnavailable;
 }

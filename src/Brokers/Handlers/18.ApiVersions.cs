@@ -49,7 +49,7 @@ internal sealed partial class ApiVersionsHandler(Func<ApiHandlers> handlers, IBr
         if (isBroker || request.ClientSoftwareName == KafkaClient.SoftwareName)
         {
             // The name only selects who is told. It grants nothing.
-            foreach (ApiHandler api in handlers().Private.Where(api => isBroker || api.Key is ApiKey.Diagnose or ApiKey.AskRegistry))
+            foreach (ApiHandler api in handlers().Private.Where(api => isBroker || IsForTools(api.Key)))
             {
                 response.PrivateApis.Add(new() { ApiKey = (short)api.Key, MinVersion = api.MinVersion, MaxVersion = api.MaxVersion });
             }
@@ -57,6 +57,8 @@ internal sealed partial class ApiVersionsHandler(Func<ApiHandlers> handlers, IBr
 
         return response;
     }
+
+    private static bool IsForTools(ApiKey key) => key is ApiKey.Diagnose or ApiKey.AskRegistry or ApiKey.HoldForBackup or ApiKey.LoadBatches;
 
     private static bool IsValid(ApiVersionsRequest request, short version)
     {

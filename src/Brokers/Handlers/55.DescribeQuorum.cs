@@ -29,7 +29,7 @@ internal sealed class DescribeQuorumHandler(IMetadataQuorum quorum)
         return quorum.KRaftVersion > 0 ? described : described with { Voters = [.. described.Voters.Select(voter => voter with { DirectoryId = Uuid.Zero })] };
     }
 
-    private static DescribeQuorumResponse Describe(QuorumDescription quorum, int nodeId, short version) => new()
+    public static DescribeQuorumResponse Describe(QuorumDescription quorum, int nodeId, short version) => new()
     {
         Topics = [new() { TopicName = TopicName.ClusterMetadata, Partitions = [DescribePartition(quorum, nodeId, version)] }],
         Nodes =

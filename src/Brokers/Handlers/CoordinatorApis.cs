@@ -1,3 +1,4 @@
+using Compat.Brokers.Producing;
 using Compat.Brokers.Requests;
 using Compat.Coordination.Groups;
 using Compat.Coordination.Transactions;
@@ -34,10 +35,10 @@ internal static class CoordinatorApis
     ];
 
     /// <summary>Creates the handlers for transactions, in the order of their keys.</summary>
-    public static ApiHandler[] OfTransactions(TransactionCoordinator transactions) =>
+    public static ApiHandler[] OfTransactions(TransactionCoordinator transactions, BackupHold hold) =>
     [
         // Responds once the decision is committed; the markers follow. v2 has PRODUCER_FENCED, v5 returns a new epoch (KIP-890).
-        EndTxnRequest.UpToV5.Serve(async (request, context) => await transactions.EndAsync(request, context.ApiVersion)),
+        EndTxnRequest.UpToV5.Serve(async (request, context) => await hold.EndAsync(request, context.ApiVersion)),
 
         // The transactional ids of this broker (KIP-664). ListTransactions v1 filters by age (KIP-994), v2 by a pattern (KIP-1152).
         DescribeTransactionsRequest.UpToV0.Serve(async (request, _) => await transactions.DescribeAsync(request)),

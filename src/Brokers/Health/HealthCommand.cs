@@ -8,7 +8,8 @@ namespace Compat.Brokers.Health;
 public static class HealthCommand
 {
     private const string Ready = "ready";
-    private const string Page = "/health/ready";
+    private const string ReadyPage = "/health/ready";
+    private const string ClusterPage = "/health/cluster";
     private const int MaxPageBytes = 64 * 1024;
 
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(10);
@@ -16,39 +17,40 @@ public static class HealthCommand
     /// <summary>Returns whether the broker is ready, and writes the result to <paramref name="output"/>.</summary>
     public static Task<bool> RunAsync(BrokerConfig config, TextWriter output, TimeProvider time)
     {
-        var check = new HealthCheck(Ready, cancellation => config.Metrics.Port is > 0 and { } port
-            ? AskPageAsync(KafkaProbe.HostToDial(config.Metrics.Host), port, cancellation)
-            : AskListenersAsync(config, cancellation));
-        return RunAsync(check, config.Node.IsBroker ? config.Listeners.Listeners : [], output, time);
+        if (config.Metrics.Port is not (> 0 and { } port))
+        {
+            IReadOnlyList<ListenerEndpoint> listeners = config.Node.IsBroker ? config.Listeners.Listeners : [];
+            return RunAsync(cancellation => AskListenersAsync(config, cancellation), cancellation => AskClusterAsync(listeners, cancellation), output, time);
+        }
+
+        string host = KafkaProbe.HostToDial(config.Metrics.Host);
+        return RunAsync(
+            cancellation => AskPageAsync(host, port, ReadyPage, cancellation), cancellation => AskPageAsync(host, port, ClusterPage, cancellation), output, time);
     }
 
     /// <summary>Returns whether the brokers at all these listeners are ready, and writes the result to <paramref name="output"/>.</summary>
     public static Task<bool> RunAsync(IReadOnlyList<ListenerEndpoint> listeners, TextWriter output, TimeProvider time) =>
-        RunAsync(new HealthCheck(Ready, cancellation => AskAsync(listeners, isBroker: true, cancellation)), listeners, output, time);
+        RunAsync(cancellation => AskAsync(listeners, isBroker: true, cancellation), cancellation => AskClusterAsync(listeners, cancellation), output, time);
 
-    private static async Task<bool> RunAsync(HealthCheck check, IReadOnlyList<ListenerEndpoint> listeners, TextWriter output, TimeProvider time)
+    private static async Task<bool> RunAsync(
+        Func<CancellationToken, ValueTask<string?>> askNode, Func<CancellationToken, ValueTask<string?>> askCluster, TextWriter output, TimeProvider time)
     {
-        string? problem = await HealthReport.RunAsync(check, Limit, time, CancellationToken.None);
-        await output.WriteLineAsync(problem ?? await DescribeReadyAsync(listeners, time));
-        return problem is null;
-    }
-
-    // The broker counts as ready, because a restart or its removal from a load balancer would only take its other partitions too.
-    private static async Task<string> DescribeReadyAsync(IReadOnlyList<ListenerEndpoint> listeners, TimeProvider time)
-    {
-        if (listeners.FirstOrDefault(listener => listener is { Protocol: SecurityProtocol.Plaintext, Port: not 0 }) is not { } open)
+        if (await HealthReport.RunAsync(new HealthCheck(Ready, askNode), Limit, time, CancellationToken.None) is { } problem)
         {
-            return Ready;
+            await output.WriteLineAsync(problem);
+            return false;
         }
 
-        var leaders = new HealthCheck("leaders", async cancellation => await KafkaProbe.CountLeaderlessAsync(open, cancellation) switch
-        {
-            0 => null,
-            1 => "1 partition has no leader; compat look says why",
-            var count => $"{count} partitions have no leader; compat look says why",
-        });
-        return await HealthReport.RunAsync(leaders, Limit, time, CancellationToken.None) is { } problem ? $"{Ready}, but {problem}" : Ready;
+        // The broker counts as ready, because a restart or its removal from a load balancer would only take its other partitions too.
+        string? trouble = await HealthReport.RunAsync(new HealthCheck("cluster", askCluster), Limit, time, CancellationToken.None);
+        await output.WriteLineAsync(trouble is null ? Ready : $"{Ready}, but {trouble}; compat cluster health has the remedy");
+        return true;
     }
+
+    private static async ValueTask<string?> AskClusterAsync(IReadOnlyList<ListenerEndpoint> listeners, CancellationToken cancellation) =>
+        listeners.FirstOrDefault(listener => listener is { Protocol: SecurityProtocol.Plaintext, Port: not 0 }) is { } open
+            ? await KafkaProbe.FindClusterProblemAsync(open, cancellation)
+            : null;
 
     /// <summary>Probes a broker's client listeners. A controller listener serves other APIs and does not show the state of the broker role.</summary>
     private static async ValueTask<string?> AskListenersAsync(BrokerConfig config, CancellationToken cancellation)
@@ -72,18 +74,18 @@ public static class HealthCommand
         return problem;
     }
 
-    private static async ValueTask<string?> AskPageAsync(string host, int port, CancellationToken cancellation)
+    private static async ValueTask<string?> AskPageAsync(string host, int port, string page, CancellationToken cancellation)
     {
         // A container's HTTP_PROXY is meant for other hosts.
         using var client = new HttpClient(new SocketsHttpHandler { UseProxy = false, AllowAutoRedirect = false }) { MaxResponseContentBufferSize = MaxPageBytes };
         try
         {
-            using HttpResponseMessage response = await client.GetAsync(new UriBuilder("http", host, port, Page).Uri, cancellation);
+            using HttpResponseMessage response = await client.GetAsync(new UriBuilder("http", host, port, page).Uri, cancellation);
             return response.StatusCode == System.Net.HttpStatusCode.OK ? null : (await response.Content.ReadAsStringAsync(cancellation)).Trim();
         }
         catch (Exception e) when (e is HttpRequestException or UriFormatException)
         {
-            return $"{host}:{port}{Page} cannot be read: {e.GetBaseException().Message}";
+            return $"{host}:{port}{page} cannot be read: {e.GetBaseException().Message}";
         }
     }
 }

@@ -1,4 +1,5 @@
 using Compat.Brokers.Configuration.Listeners;
+using Compat.Client.Admin;
 using Compat.Client.Cluster;
 using Compat.Client.Peers;
 using Compat.Platform.Network;
@@ -49,13 +50,15 @@ internal static class KafkaProbe
             : null;
     }
 
-    /// <summary>The number of partitions without a leader, among those that a client without credentials may see; 0 without an answer.</summary>
-    public static async Task<int> CountLeaderlessAsync(ListenerEndpoint listener, CancellationToken cancellation)
+    /// <summary>What keeps the cluster from being healthy; null also if it tells a client without credentials nothing.</summary>
+    public static async Task<string?> FindClusterProblemAsync(ListenerEndpoint listener, CancellationToken cancellation)
     {
         using var dialer = new SocketChannelDialer(new SocketOptions(-1, -1, 0));
-        await using IPeerConnection connection = PeersOf(dialer).Open(EndpointOf(listener), observer: null);
-        using PeerResult<MetadataResponse> answer = await connection.SendAsync(PeerRequest.Of(new MetadataRequest { Topics = null }, Timeout.InfiniteTimeSpan), cancellation);
-        return answer.IsAnswered ? answer.Response.Topics.Sum(topic => topic.Partitions.Count(partition => partition.LeaderId < 0)) : 0;
+
+        // The advertised addresses may not work here, so the only bootstrap server gets all requests.
+        var options = new ClientOptions { BootstrapServers = [(HostToDial(listener.Host), listener.Port)], Timeout = TimeSpan.Zero };
+        await using var client = new KafkaClient(PeersOf(dialer), options, HostMachine.Time, HostMachine.CreateRandom());
+        return await ClusterHealth.FindTroubleAsync(client, cancellation);
     }
 
     /// <summary>The host by which a listener on this machine can be reached.</summary>

@@ -104,6 +104,7 @@ internal static class ApiHandlerList
             parts.Compaction.ReportAsync);
         return handlers
             .Concat(PeerApis.Create(parts.Peers, services))
+            .Concat(BackupApis.Create(parts.BackupHold, parts.Lookup))
             .Append(DiagnoseRequest.UpToV0.Serve(async (request, context) => await parts.Console.DiagnoseAsync(request, context)))
             .Append(AskRegistryRequest.UpToV0.Serve(async (request, context) => await parts.Registry.AnswerCommandAsync(request, context)))
 
@@ -186,7 +187,7 @@ internal static class ApiHandlerList
             .. ControllerOf(parts).Create(hasAuthorizer: parts.Authorizer is not null),
             .. QuorumApis.Create(parts.Quorum),
             .. CoordinatorApis.OfGroups(parts.Groups, streamsProtocol),
-            .. CoordinatorApis.OfTransactions(parts.Transactions),
+            .. CoordinatorApis.OfTransactions(parts.Transactions, parts.BackupHold),
             .. GroupDescriptionApis.Create(parts.Groups, () => parts.Image, consumerProtocol, streamsProtocol),
             .. ShareStateApis.Create(parts.Coordination.Shares),
         ];

@@ -52,9 +52,14 @@ public sealed partial class Broker
             IsWithdrawn = isForClients ? () => lifecycle.IsWithdrawn : null,
         };
         var server = new ConnectionServer(LimitsOf(Config), dispatcher, _options.Time, _options.Loggers.CreateLogger<ConnectionServer>());
+        if (Parts.Security is { } security)
+        {
+            server.OnClosed = connection => security.Find(connection.ListenerName)?.OnClosed(connection.CloseReason);
+        }
+
         if (isForClients)
         {
-            server.OnClosed = Clients.Recorder.OnClosed;
+            server.OnClosed += Clients.Recorder.OnClosed;
             server.Quota = _connectionQuotas = new ConnectionQuotas(Parts.Quotas.Table, () => server.Connections.Limits, _options.Time, Parts.Quotas.Windows);
             _dispatcher = dispatcher;
 

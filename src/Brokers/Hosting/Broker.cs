@@ -224,6 +224,7 @@ public sealed partial class Broker : IAsyncDisposable
             parts.Views.View,
             MonitoredParts.Sources(parts, Server, _connectionQuotas!, Listeners),
             MonitoredParts.Checks(parts, Listeners),
+            cancellation => MonitoredParts.JudgeClusterAsync(parts, cancellation),
             () => DurabilityPromise.Of(parts, _options).Sentence);
         _discovery?.OnReady();
     }

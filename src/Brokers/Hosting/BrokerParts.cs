@@ -2,8 +2,10 @@ using Compat.Brokers.Cluster;
 using Compat.Brokers.Configuration;
 using Compat.Brokers.Configuration.Resources;
 using Compat.Brokers.Handlers;
+using Compat.Brokers.Health;
 using Compat.Brokers.Hosting.Modules;
 using Compat.Brokers.Peers;
+using Compat.Brokers.Producing;
 using Compat.Brokers.Quotas;
 using Compat.Brokers.Security;
 using Compat.Brokers.Telemetry;
@@ -60,6 +62,8 @@ internal sealed class BrokerParts : IAsyncDisposable
         Views = new ViewModule(_node, Peers, Metadata, Replication, Requests, Coordination, Sharing);
         Registry = new RegistryHost(_node, this);
         Console = new ConsoleHost(_node, this);
+        CatchUp = new CatchUpCheck(NodeId);
+        BackupHold = new BackupHold(Logs.Cleaner, Transactions, options.Time);
 
         Partitions.AddListener(Replication.Directories);
         Partitions.AddListener(Coordinators);
@@ -111,6 +115,10 @@ internal sealed class BrokerParts : IAsyncDisposable
     public RegistryHost Registry { get; }
 
     public ConsoleHost Console { get; }
+
+    public CatchUpCheck CatchUp { get; }
+
+    public BackupHold BackupHold { get; }
 
     /// <summary>TLS and SASL for the listeners; null if all are PLAINTEXT.</summary>
     public SecurityModule? Security => _node.Security;

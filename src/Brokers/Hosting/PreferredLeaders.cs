@@ -1,10 +1,11 @@
+using Compat.Client.Peers;
 using Compat.Replication.Controller;
 using Compat.Wire.Messages;
 
 namespace Compat.Brokers.Hosting;
 
 /// <summary>
-/// Spreads the leaders after all brokers of one process have started. The first broker that returns would otherwise lead every
+/// Returns the leaderships to brokers that have started. The first broker that returns would otherwise lead every
 /// partition until the controller's periodic check.
 /// </summary>
 internal static class PreferredLeaders
@@ -41,6 +42,26 @@ internal static class PreferredLeaders
         }
 
         return null;
+    }
+
+    /// <summary>Elects a broker wherever it is the preferred replica and in sync. If no controller answers, the periodic check does that later.</summary>
+    public static async Task ReclaimAsync(BrokerParts parts, CancellationToken cancellation)
+    {
+        List<ElectLeadersRequest.TopicPartitionsData> topics =
+        [
+            .. from each in parts.Image.Topics.AllPartitions()
+               where each.Partition.Replicas[0] == parts.NodeId && each.Partition.Leader != parts.NodeId && each.Partition.Isr.Contains(parts.NodeId)
+               group each.Index by each.Topic.Name into topic
+               select new ElectLeadersRequest.TopicPartitionsData { Topic = topic.Key, Partitions = [.. topic] },
+        ];
+        if (topics.Count == 0)
+        {
+            return;
+        }
+
+        var request = new ElectLeadersRequest { ElectionType = PreferredElection, TopicPartitions = topics, TimeoutMs = ElectionTimeoutMs };
+        using PeerResult<ElectLeadersResponse> answer =
+            await parts.Metadata.Channel.SendAsync(PeerRequest.Of(request, TimeSpan.FromMilliseconds(ElectionTimeoutMs)), cancellation);
     }
 
     private static IEnumerable<string> FindMisplaced(Broker broker, HashSet<int> running) =>

@@ -1,5 +1,6 @@
 using Compat.Log;
 using Compat.Log.Cleaning;
+using Compat.Platform.Files;
 
 namespace Compat.Brokers.Metrics;
 
@@ -16,7 +17,22 @@ internal static class LogMetrics
         writer.Gauge("kafka_log_logmanager_offlinelogdirectorycount", "Log directories that failed.").Sample(logs.Directories.Count(directory => !directory.IsOnline));
         writer.Gauge("kafka_log_logmanager_logdirectoryoffline", "1 if the log directory failed.")
             .Samples("logDirectory", logs.Directories, directory => directory.Path, directory => directory.IsOnline ? 0 : 1);
+        WriteSpace(writer, logs);
         WriteCleaner(writer, logs, logs.Cleaner);
+    }
+
+    private static void WriteSpace(MetricWriter writer, LogManager logs)
+    {
+        (string Path, StorageVolume Volume)[] known =
+        [
+            .. logs.Directories.Where(directory => directory.IsOnline)
+                .Select(directory => (directory.Path, Volume: directory.Volume()))
+                .Where(each => each.Volume is { TotalBytes: > 0, UsableBytes: >= 0 }),
+        ];
+        writer.Gauge("kafka_log_logmanager_logdirectory_usable_bytes", "Free bytes on the volume of the log directory.")
+            .Samples("logDirectory", known, each => each.Path, each => each.Volume.UsableBytes);
+        writer.Gauge("kafka_log_logmanager_logdirectory_total_bytes", "Size of the volume of the log directory.")
+            .Samples("logDirectory", known, each => each.Path, each => each.Volume.TotalBytes);
     }
 
     private static void WriteCleaner(MetricWriter writer, LogManager logs, LogCleaner cleaner)

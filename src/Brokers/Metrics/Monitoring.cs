@@ -2,6 +2,7 @@ using System.Buffers;
 using Compat.Brokers.Health;
 using Compat.Brokers.Requests;
 using Compat.Brokers.Views;
+using Compat.Client.Admin;
 
 namespace Compat.Brokers.Metrics;
 
@@ -29,7 +30,7 @@ public sealed class Monitoring : IRequestObserver
     {
         _meter = meter;
         _time = time;
-        _content = new Content(View: null, Sources: [], [new HealthCheck("start", async cancellation => await describeStart(cancellation))], DescribeDurability: null);
+        _content = new Content(View: null, Sources: [], [new HealthCheck("start", async cancellation => await describeStart(cancellation))], JudgeClusterAsync: null, DescribeDurability: null);
     }
 
     /// <summary>The read model; null until the broker has started.</summary>
@@ -68,11 +69,17 @@ public sealed class Monitoring : IRequestObserver
         return content.DescribeDurability is { } describe ? report with { Text = $"{report.Text}{describe()}\n" } : report;
     }
 
+    /// <summary>The health of the whole cluster; null until the broker has started.</summary>
+    public async Task<ClusterHealth?> CheckClusterAsync(CancellationToken cancellation) =>
+        _content.JudgeClusterAsync is { } judge ? await judge(cancellation) : null;
+
     void IRequestObserver.OnAnswered(RequestContext request) => _meter!.Count(request.ApiKey, request.ApiVersion, _time.GetElapsedTime(request.ReceivedAt).TotalMilliseconds);
 
     /// <summary>Called when the broker has started.</summary>
-    internal void Serve(BrokerView view, MetricSource[] sources, HealthCheck[] checks, Func<string> describeDurability) =>
-        _content = new Content(view, sources, checks, describeDurability);
+    internal void Serve(
+        BrokerView view, MetricSource[] sources, HealthCheck[] checks, Func<CancellationToken, Task<ClusterHealth>> judgeCluster, Func<string> describeDurability) =>
+        _content = new Content(view, sources, checks, judgeCluster, describeDurability);
 
-    private sealed record Content(BrokerView? View, MetricSource[] Sources, HealthCheck[] Checks, Func<string>? DescribeDurability);
+    private sealed record Content(
+        BrokerView? View, MetricSource[] Sources, HealthCheck[] Checks, Func<CancellationToken, Task<ClusterHealth>>? JudgeClusterAsync, Func<string>? DescribeDurability);
 }

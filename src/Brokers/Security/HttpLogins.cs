@@ -84,6 +84,7 @@ public sealed class HttpLogins
 
         if (reply.User is null)
         {
+            server.OnHttpRefusal?.Invoke();
             await delay;
             return null;
         }

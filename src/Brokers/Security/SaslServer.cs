@@ -12,6 +12,9 @@ internal sealed class SaslServer(SaslConfig config, IReadOnlyList<ISaslMechanism
     /// <summary>The users of each SCRAM mechanism.</summary>
     public List<ScramUsers> ScramUsers { get; init; } = [];
 
+    /// <summary>Called for each refused HTTP login.</summary>
+    public Action? OnHttpRefusal { get; init; }
+
     /// <summary>The maximum message size before authentication.</summary>
     public int MaxReceiveBytes => config.MaxReceiveBytes;
 

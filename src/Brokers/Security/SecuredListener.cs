@@ -17,6 +17,7 @@ internal sealed class SecuredListener
     private readonly TimeProvider _time;
     private readonly TimeProvider _clientTime;
     private volatile State? _state;
+    private long _failedLogins;
 
     /// <param name="config">Its settings.</param>
     /// <param name="tls">Its certificates; null if it does not encrypt.</param>
@@ -50,6 +51,19 @@ internal sealed class SecuredListener
     /// <summary>Its current SASL mechanisms; null without SASL.</summary>
     public Func<SaslServer>? Sasl => _state is null ? null : () => _state!.Server;
 
+    /// <summary>The passwords, tokens and TLS handshakes that it has refused, of Kafka and HTTP clients.</summary>
+    public long FailedLogins => Interlocked.Read(ref _failedLogins);
+
+    /// <summary>Counts a closed connection that has failed to log in.</summary>
+    public void OnClosed(CloseReason? reason)
+    {
+        if (reason?.Kind is CloseKind.WrongCredentials or CloseKind.UnsupportedMechanism
+            or CloseKind.TlsFailed or CloseKind.NoClientCertificate or CloseKind.UnmappedCertificate)
+        {
+            CountFailedLogin();
+        }
+    }
+
     /// <summary>Applies changed settings.</summary>
     /// <exception cref="FormatException">The login modules cannot be read, or one is missing. The previous ones stay active.</exception>
     public void ApplySasl(ListenerSecurityConfig config, JaasFile? file)
@@ -71,6 +85,7 @@ internal sealed class SecuredListener
         var server = new SaslServer(sasl, mechanisms, own?.User, _credentials.HasToken, sasl.HasIam ? _clientTime : _time)
         {
             ScramUsers = scram,
+            OnHttpRefusal = CountFailedLogin,
         };
         _state = new State(server, own, problem);
     }
@@ -106,6 +121,8 @@ internal sealed class SecuredListener
             return (null, $"this node cannot log in: {e.Message}");
         }
     }
+
+    private void CountFailedLogin() => Interlocked.Increment(ref _failedLogins);
 
     private static KerberosIdentity IdentityOf(SaslConfig sasl, LoginModules modules) =>
         new(modules.Find(KerberosIdentity.Mechanism) ?? throw modules.Missing(KerberosIdentity.Mechanism, "with a principal and a keytab"), sasl.KerberosService);

@@ -63,7 +63,7 @@ internal sealed record BrokerUser(uint User, uint Group)
         }
 
         throw new IOException($"{denied[0]} belongs to the user {owner.User}, and the container's user {user} may not write to it. "
-            + $"Set user: \"{owner.User}\" in the compose file, use docker run --user {owner.User}, or change the owner");
+            + $"Set user: \"{owner.User}\" in the compose file, use docker run --user {owner.User}, set fsGroup in Kubernetes, or change the owner");
     }
 
     // A volume that all users may write to can still have the lock file of one of them.

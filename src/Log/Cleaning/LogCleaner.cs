@@ -27,6 +27,7 @@ public sealed class LogCleaner(
     private readonly EpochLeftovers _leftovers = new(context);
     private Queue<PartitionLog> _due = [];
     private long _scannedAt;
+    private long _pausedUntil = long.MinValue;
     private volatile LogCleanerOptions _options = options;
     private volatile CleanerThread[] _threads = [];
     private long _lastRunTimestamp = context.Time.GetTimestamp();
@@ -143,6 +144,15 @@ public sealed class LogCleaner(
         }
     }
 
+    /// <summary>Begins no compaction before a timestamp. One that has begun replaces records only by those that the log has now.</summary>
+    internal void PauseUntil(long timestamp)
+    {
+        lock (_lock)
+        {
+            _pausedUntil = timestamp;
+        }
+    }
+
     /// <summary>Ends the backoff.</summary>
     internal void Wake() => Array.ForEach(_threads, thread => thread.Wake());
 
@@ -224,7 +234,12 @@ public sealed class LogCleaner(
     {
         lock (_lock)
         {
-            Volatile.Write(ref _lastRunTimestamp, context.Time.GetTimestamp());
+            long now = context.Time.GetTimestamp();
+            Volatile.Write(ref _lastRunTimestamp, now);
+            if (now < _pausedUntil)
+            {
+                return null;
+            }
 
             // One scan serves many logs. It expires, so that a log that has become dirtier does not wait for all of them.
             bool isScanCurrent = context.Time.GetElapsedTime(_scannedAt).TotalMilliseconds < _options.BackoffMs;

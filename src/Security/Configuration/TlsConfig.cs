@@ -30,6 +30,9 @@ public sealed record StoreConfig(string Type, string? Location, string? Password
     /// <summary>Whether a file or PEM content is configured.</summary>
     public bool IsSet => Location is not null || Certificates is not null;
 
+    /// <summary>The file with the key of a certificate file that has none: tls.key for tls.crt, as in a Kubernetes Secret.</summary>
+    public string? KeyLocation => Path.GetExtension(Location) == ".crt" ? Path.ChangeExtension(Location, ".key") : null;
+
     /// <summary>Without the secrets.</summary>
     public override string ToString() => Location ?? "the certificates in the settings";
 }

@@ -20,6 +20,7 @@ public sealed class OwnAuthority(SettingFiles files, string directory, TimeProvi
     private const string ServerName = "server.pem";
 
     private const string Name = "Compat on this machine";
+    private const string SharedName = "Compat cluster";
 
     private static readonly TimeSpan LifeOfAuthority = TimeSpan.FromDays(3650);
 
@@ -30,12 +31,22 @@ public sealed class OwnAuthority(SettingFiles files, string directory, TimeProvi
     private static readonly TimeSpan WantedLife = TimeSpan.FromDays(335);
     private static readonly TimeSpan RequiredLife = TimeSpan.FromDays(30);
 
+    // The copies of a shared authority must agree, whenever they are written.
+    private static readonly DateTimeOffset StartOfShared = new(2020, 1, 1, 0, 0, 0, TimeSpan.Zero);
+    private static readonly DateTimeOffset EndOfShared = StartOfShared.AddYears(100);
+
     // Five seconds: far longer than another process needs to write the files.
     private const int MaxAttempts = 250;
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(20);
 
     // Clocks differ, also between a container and its host.
     private static readonly TimeSpan Tolerance = TimeSpan.FromDays(1);
+
+    /// <summary>
+    /// The authority's private key, if several nodes share it; null for a random one. Each node then writes its own copy of the
+    /// authority's certificate, and every copy accepts every node. The key is not stored.
+    /// </summary>
+    public byte[]? SharedKey { get; init; }
 
     /// <summary>The certificate that clients have to trust.</summary>
     public string AuthorityFile => Path.Combine(directory, AuthorityName);
@@ -126,15 +137,34 @@ public sealed class OwnAuthority(SettingFiles files, string directory, TimeProvi
     {
         try
         {
-            X509Certificate2? kept = !files.Exists(AuthorityFile) || !files.Exists(KeyFile) ? null
-                : X509Certificate2.CreateFromPem(Read(AuthorityFile), Read(KeyFile));
-            return kept is not null && IsValidFor(kept, life) ? kept : null;
+            if (!files.Exists(AuthorityFile) || ReadKey() is not { } key)
+            {
+                return null;
+            }
+
+            var kept = X509Certificate2.CreateFromPem(Read(AuthorityFile), key);
+            return IsValidFor(kept, life) ? kept : null;
         }
-        catch (CryptographicException)
+        catch (Exception e) when (e is CryptographicException or ArgumentException)
         {
             return null;
         }
     }
+
+    private string? ReadKey()
+    {
+        if (SharedKey is null)
+        {
+            return files.Exists(KeyFile) ? Read(KeyFile) : null;
+        }
+
+        using ECDsa key = CreateAuthorityKey();
+        return key.ExportPkcs8PrivateKeyPem();
+    }
+
+    private ECDsa CreateAuthorityKey() => SharedKey is null
+        ? ECDsa.Create(ECCurve.NamedCurves.nistP256)
+        : ECDsa.Create(new ECParameters { Curve = ECCurve.NamedCurves.nistP256, D = SharedKey });
 
     // A certificate begins in the future if the clock has been set back.
     private bool IsValidFor(X509Certificate2 certificate, TimeSpan life)
@@ -152,7 +182,12 @@ public sealed class OwnAuthority(SettingFiles files, string directory, TimeProvi
         }
 
         using X509Certificate2? former = ReadAuthority(TimeSpan.Zero);
-        string cause = former is null ? "was damaged, incomplete, expired or not yet valid" : "was about to expire";
+        string cause = (former, SharedKey) switch
+        {
+            (not null, _) => "was about to expire",
+            (_, not null) => "belongs to another cluster secret, or was damaged",
+            _ => "was damaged, incomplete, expired or not yet valid",
+        };
         X509Certificate2 authority = MakeAuthority();
         Warning = $"--secure has created a new certificate authority, because the former one {cause}. "
             + $"Clients with a copy of {AuthorityFile} need the new file";
@@ -161,16 +196,22 @@ public sealed class OwnAuthority(SettingFiles files, string directory, TimeProvi
 
     private X509Certificate2 MakeAuthority()
     {
-        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-        var request = new CertificateRequest($"CN={Name}", key, HashAlgorithmName.SHA256);
+        using ECDsa key = CreateAuthorityKey();
+        var request = new CertificateRequest($"CN={(SharedKey is null ? Name : SharedName)}", key, HashAlgorithmName.SHA256);
         request.CertificateExtensions.Add(new X509BasicConstraintsExtension(certificateAuthority: true, hasPathLengthConstraint: true, pathLengthConstraint: 0, critical: true));
         request.CertificateExtensions.Add(new X509KeyUsageExtension(X509KeyUsageFlags.KeyCertSign | X509KeyUsageFlags.CrlSign, critical: true));
         request.CertificateExtensions.Add(new X509SubjectKeyIdentifierExtension(request.PublicKey, critical: false));
         DateTimeOffset now = time.GetUtcNow();
-        X509Certificate2 authority = request.CreateSelfSigned(now - Tolerance, now + LifeOfAuthority);
+        X509Certificate2 authority = SharedKey is null
+            ? request.CreateSelfSigned(now - Tolerance, now + LifeOfAuthority)
+            : request.CreateSelfSigned(StartOfShared, EndOfShared);
 
         // Write the key first, because the certificate is useless without it.
-        files.Write(KeyFile, Encoding.ASCII.GetBytes(key.ExportPkcs8PrivateKeyPem()), isSecret: true);
+        if (SharedKey is null)
+        {
+            files.Write(KeyFile, Encoding.ASCII.GetBytes(key.ExportPkcs8PrivateKeyPem()), isSecret: true);
+        }
+
         files.Write(AuthorityFile, Encoding.ASCII.GetBytes(authority.ExportCertificatePem()), isSecret: false);
         return authority;
     }
@@ -228,8 +269,10 @@ public sealed class OwnAuthority(SettingFiles files, string directory, TimeProvi
         DateTimeOffset endOfAuthority = authority.NotAfter;
         DateTimeOffset end = now + LifeOfServer < endOfAuthority ? now + LifeOfServer : endOfAuthority;
         using X509Certificate2 made = request.Create(authority, start, end, RandomNumberGenerator.GetBytes(16));
-        files.Write(
-            ServerFile, Encoding.ASCII.GetBytes($"{made.ExportCertificatePem()}\n{authority.ExportCertificatePem()}\n{key.ExportPkcs8PrivateKeyPem()}\n"), isSecret: true);
+
+        // The copies of a shared authority differ in their signatures, and a peer trusts only its own.
+        string issuer = SharedKey is null ? $"{authority.ExportCertificatePem()}\n" : "";
+        files.Write(ServerFile, Encoding.ASCII.GetBytes($"{made.ExportCertificatePem()}\n{issuer}{key.ExportPkcs8PrivateKeyPem()}\n"), isSecret: true);
     }
 
     private string Read(string path) => Encoding.ASCII.GetString(files.Read(path));

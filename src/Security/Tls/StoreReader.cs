@@ -19,6 +19,7 @@ internal static partial class StoreReader
 {
     private const int MinStoreBytes = 4;
     private const string PemMark = "-----BEGIN ";
+    private const string KeyMark = "PRIVATE KEY-----";
 
     // A PKCS12 file is a sequence that begins with the number 3.
     private const byte Asn1Sequence = 0x30;
@@ -34,7 +35,7 @@ internal static partial class StoreReader
     public static KeyAndChain ReadKey(StoreConfig store, SettingFiles files) => Explain(store, () =>
     {
         (byte[] bytes, string? pem) = Open(store, files);
-        KeyAndChain found = pem is not null ? ReadPemKey(store, pem)
+        KeyAndChain found = pem is not null ? ReadPemKey(store, WithKeyFile(store, pem, files))
             : JksStore.IsJks(bytes) ? JksStore.Read(bytes, store.Password).Key(store.KeyPassword ?? store.Password)
             : KeyAmong(ReadPkcs12(bytes, store.Password, X509KeyStorageFlags.Exportable));
 
@@ -82,12 +83,15 @@ internal static partial class StoreReader
         return reader.ReadToEnd();
     }
 
+    private static string WithKeyFile(StoreConfig store, string pem, SettingFiles files) =>
+        store.KeyLocation is { } path && !pem.Contains(KeyMark, StringComparison.Ordinal) ? $"{pem}\n{Unfold(ReadLeniently(files.Read(path)))}" : pem;
+
     private static KeyAndChain ReadPemKey(StoreConfig store, string pem)
     {
         string key = store.Certificates is null ? pem : Unfold(store.Key ?? throw new StoreException("ssl.keystore.certificate.chain needs ssl.keystore.key"));
         X509Certificate2Collection all = ReadCertificates(pem);
         string? problem = all.Count == 0 ? "there is no certificate in it"
-            : !key.Contains("PRIVATE KEY-----", StringComparison.Ordinal) ? "there is no private key in it"
+            : !key.Contains(KeyMark, StringComparison.Ordinal) ? "there is no private key in it"
             : key.Contains("Proc-Type: 4,ENCRYPTED", StringComparison.Ordinal) ? "its key is encrypted in a form that Java cannot read either; convert it with openssl pkcs8 -topk8"
             : null;
         if (problem is not null)

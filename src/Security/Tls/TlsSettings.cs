@@ -113,6 +113,15 @@ public sealed partial class TlsSettings
         return _loaded.UserOf(name) is { } mapped ? new Principal(Principal.Anonymous.Type, mapped) : null;
     }
 
+    /// <summary>When this node's certificate or one of its intermediate issuers ends; null without a certificate.</summary>
+    public DateTimeOffset? FindExpiry()
+    {
+        MaybeReload();
+        return _loaded.Server.ServerCertificateContext is { } own
+            ? own.IntermediateCertificates.Append(own.TargetCertificate).Min(certificate => certificate.NotAfter.ToUniversalTime())
+            : null;
+    }
+
     /// <summary>When this node's certificate expired or becomes valid; null if it is valid now. Otherwise no peer trusts it.</summary>
     public string? ValidityProblem()
     {
@@ -215,9 +224,10 @@ public sealed partial class TlsSettings
         }
     }
 
-    private Wanted Want(TlsConfig config) => new(config, LastWriteTicksOf(config.KeyStore), LastWriteTicksOf(config.TrustStore));
+    private Wanted Want(TlsConfig config) => new(
+        config, LastWriteTicksOf(config.KeyStore.Location), LastWriteTicksOf(config.KeyStore.KeyLocation), LastWriteTicksOf(config.TrustStore.Location));
 
-    private long LastWriteTicksOf(StoreConfig store) => store.Location is { } path ? _files.LastWriteTicksOf(path) : 0;
+    private long LastWriteTicksOf(string? path) => path is null ? 0 : _files.LastWriteTicksOf(path);
 
     private Loaded Load(TlsConfig config)
     {
@@ -282,5 +292,5 @@ public sealed partial class TlsSettings
     }
 
     /// <summary>The settings that should be active, and the versions of their files that were loaded or tried.</summary>
-    private sealed record Wanted(TlsConfig Config, long AgeOfKeys, long AgeOfTrusted);
+    private sealed record Wanted(TlsConfig Config, long AgeOfKeys, long AgeOfKeyFile, long AgeOfTrusted);
 }

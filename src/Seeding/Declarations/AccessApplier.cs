@@ -1,5 +1,5 @@
-using System.Security.Cryptography;
 using Compat.Brokers.Configuration;
+using Compat.Operations.States;
 using Compat.Security.Sasl;
 using Compat.Seeding.Sources;
 using Compat.Wire;
@@ -10,8 +10,6 @@ namespace Compat.Seeding.Declarations;
 /// <summary>Creates the missing users, ACLs and quotas, and removes them again if the start fails.</summary>
 internal sealed class AccessApplier(DeclarationSet set, SeedTarget target, ExistingData existing)
 {
-    private const int SaltBytes = 20;
-
     private SeedContext Context => target.Context;
 
     /// <summary>Warns of users and ACLs that have no effect with the broker's settings.</summary>
@@ -73,11 +71,12 @@ internal sealed class AccessApplier(DeclarationSet set, SeedTarget target, Exist
         HashSet<string> present = [.. target.Image.AccessRules.ById.Values.Select(DeclaredAcl.KeyOf)];
         List<DeclaredAcl> missing = [.. set.Acls.Where(acl => Context.Config.HasAuthorizer && !present.Contains(acl.Key))];
         RemoveConflicting(missing);
+        WarnOfRevoked();
         target.OnFailure(undo => Batches.SendAsync<DeclaredAcl, DeleteAclsResponse>(
             target,
             missing,
             Weigh,
-            batch => new DeleteAclsRequest { Filters = [.. batch.Select(acl => FilterOf(acl.Rule))] },
+            batch => new DeleteAclsRequest { Filters = [.. batch.Select(acl => acl.Filter)] },
             (_, response) => response.FilterResults.Exists(result => result.ErrorCode == ErrorCode.NotController),
             isApplied: null,
             undo));
@@ -102,35 +101,20 @@ internal sealed class AccessApplier(DeclarationSet set, SeedTarget target, Exist
         await ApplyUsersAsync(ScramHash.Sha512, cancellation);
     }
 
-    private static DeleteAclsRequest.DeleteAclsFilter FilterOf(CreateAclsRequest.AclCreation rule) => new()
+    // A start removes nothing, because the nodes of a cluster may start with files of different ages.
+    private void WarnOfRevoked()
     {
-        ResourceTypeFilter = rule.ResourceType,
-        ResourceNameFilter = rule.ResourceName,
-        PatternTypeFilter = rule.ResourcePatternType,
-        PrincipalFilter = rule.Principal,
-        HostFilter = rule.Host,
-        Operation = rule.Operation,
-        PermissionType = rule.PermissionType,
-    };
-
-    private static AlterUserScramCredentialsRequest.ScramCredentialUpsertion Describe(DeclaredUser user)
-    {
-        var upsertion = new AlterUserScramCredentialsRequest.ScramCredentialUpsertion { Name = user.Name, Mechanism = user.Hash.Mechanism };
-        if (user.Credential is { } stored)
+        List<string> revoked =
+        [
+            .. target.Image.AccessRules.ById.Values
+                .Select(acl => DeclaredAcl.Of(new SavedAcl(acl.ResourceType, acl.ResourceName, acl.PatternType, acl.Principal, acl.Host, acl.Operation, acl.PermissionType), ""))
+                .Where(set.Revokes)
+                .Select(acl => acl.Sentence),
+        ];
+        if (revoked.Count > 0)
         {
-            upsertion.Iterations = stored.Iterations;
-            upsertion.Salt = stored.Salt;
-            upsertion.StoredKey = stored.StoredKey;
-            upsertion.ServerKey = stored.ServerKey;
+            Context.Warn($"These ACLs of declared users stay although the files lack them: {SeedText.List(revoked, max: 10)}. compat apply removes them");
         }
-        else
-        {
-            upsertion.Iterations = ScramHash.MinIterations;
-            upsertion.Salt = RandomNumberGenerator.GetBytes(SaltBytes);
-            upsertion.SaltedPassword = user.Hash.SaltedPassword(user.Password!, upsertion.Salt.Span, upsertion.Iterations);
-        }
-
-        return upsertion;
     }
 
     private void RemoveConflicting(List<DeclaredAcl> acls)
@@ -187,7 +171,7 @@ internal sealed class AccessApplier(DeclarationSet set, SeedTarget target, Exist
             target,
             missing,
             Weigh,
-            batch => new AlterUserScramCredentialsRequest { Upsertions = [.. batch.Select(Describe)] },
+            batch => new AlterUserScramCredentialsRequest { Upsertions = [.. batch.Select(user => user.ToUpsertion())] },
             (batch, response) => response.Results.FindIndex(result => result.ErrorCode != ErrorCode.None) is >= 0 and var i
                 && Batches.MustRepeat(response.Results[i].ErrorCode, response.Results[i].ErrorMessage, batch[i].Origin),
             (image, user) => image.Retained.FindCredential(hash.Mechanism, user.Name) is not null,

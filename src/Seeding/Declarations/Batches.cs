@@ -29,14 +29,8 @@ internal static class Batches
         where TEntry : class
         where TResponse : class, IWireMessage<TResponse>
     {
-        for (int next = 0; next < entries.Count;)
+        foreach (List<TEntry> batch in Split(entries, weigh))
         {
-            List<TEntry> batch = [];
-            for (int weight = 0; next < entries.Count && ((weight += weigh(entries[next])) <= MaxWeight || batch.Count == 0); next++)
-            {
-                batch.Add(entries[next]);
-            }
-
             await target.AskControllerAsync(build(batch), response => isNotController(batch, response), cancellation);
         }
 
@@ -44,6 +38,30 @@ internal static class Batches
         if (entries.Count > 0 && isApplied is not null)
         {
             await target.WaitUntilAsync(image => isApplied(image, entries[^1]), cancellation);
+        }
+    }
+
+    /// <summary>The entries of each request.</summary>
+    public static IEnumerable<List<TEntry>> Split<TEntry>(IEnumerable<TEntry> entries, Func<TEntry, int> weigh)
+    {
+        List<TEntry> batch = [];
+        int weight = 0;
+        foreach (TEntry entry in entries)
+        {
+            if (batch.Count > 0 && weight + weigh(entry) > MaxWeight)
+            {
+                yield return batch;
+                batch = [];
+                weight = 0;
+            }
+
+            batch.Add(entry);
+            weight += weigh(entry);
+        }
+
+        if (batch.Count > 0)
+        {
+            yield return batch;
         }
     }
 

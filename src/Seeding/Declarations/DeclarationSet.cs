@@ -40,6 +40,12 @@ public sealed class DeclarationSet
     /// <summary>Those of <see cref="FilledTopics"/> that files of records fill. A state has its topics' retention.</summary>
     internal HashSet<string> RecordTopics { get; } = [];
 
+    /// <summary>The principals that the files declare, even without a right. The files have all their ACLs.</summary>
+    internal HashSet<string> Principals { get; } = [];
+
+    /// <summary>The users whose format can declare quotas, so that the files have all of those too.</summary>
+    internal HashSet<string> QuotaUsers { get; } = [];
+
     /// <summary>The users.</summary>
     public IReadOnlyCollection<DeclaredUser> Users => _users.Values;
 
@@ -54,6 +60,9 @@ public sealed class DeclarationSet
 
     /// <summary>The declaration of a topic, or null.</summary>
     public DeclaredTopic? Find(string topic) => _topics.GetValueOrDefault(TopicName.UnifyCollisionCharacters(topic)) is { } found && found.Name == topic ? found : null;
+
+    /// <summary>Whether an existing ACL is one of a declared principal, and the files lack it.</summary>
+    internal bool Revokes(DeclaredAcl existing) => Principals.Contains(existing.Rule.Principal) && !_acls.ContainsKey(existing.Key);
 
     /// <summary>Adds a topic.</summary>
     public void Add(DeclaredTopic topic)

@@ -1,3 +1,5 @@
+using Compat.Wire.Messages;
+
 namespace Compat.Seeding.Declarations;
 
 /// <summary>A topic that should exist.</summary>
@@ -31,4 +33,15 @@ public sealed class DeclaredTopic(string name, string origin)
 
     /// <summary>Whether the source only needs the topic to exist, as a file of records does. Any other declaration replaces this one.</summary>
     public bool IsImplied { get; init; }
+
+    /// <summary>The entry of a request that creates it on so many brokers. It gets its other replicas once more brokers join.</summary>
+    internal CreateTopicsRequest.CreatableTopic ToCreatable(Dictionary<string, string> configs, int brokers, long loadedAtMs) => new()
+    {
+        Name = Name,
+        NumPartitions = Partitions,
+        ReplicationFactor = (short)Math.Min(Replicas, brokers),
+        TargetReplicationFactor = (short)(Replicas == Default || Replicas > brokers ? Replicas : 0),
+        LoadedAtMs = loadedAtMs,
+        Configs = [.. configs.Select(setting => new CreateTopicsRequest.CreatableTopicConfig { Name = setting.Key, Value = setting.Value })],
+    };
 }

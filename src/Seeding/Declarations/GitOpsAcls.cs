@@ -20,6 +20,7 @@ internal sealed class GitOpsAcls(DeclarationSet set, YamlNode? settings)
             YamlNode service = services.ValueOf(key).Allow("type", "principal", "produces", "consumes", "group-id", "application-id", "storage-topics", "connectors");
             int type = (service.Find("type") ?? throw key.Error($"the service {key} has no type")).Choose("service type", "application", "kafka-connect", "kafka-streams");
             var grants = new Grants(set, key, _services[key.Text] = PrincipalOf(key, service));
+            set.Principals.Add(_services[key.Text]);
             string group = (service.Find("application-id") ?? service.Find("group-id") ?? key).Text;
             ReadTopics(grants, service, group);
             if (type == 1)
@@ -41,6 +42,7 @@ internal sealed class GitOpsAcls(DeclarationSet set, YamlNode? settings)
         {
             YamlNode user = users.ValueOf(key).Allow("principal", "roles");
             var grants = new Grants(set, key, _users[key.Text] = PrincipalOf(key, user));
+            set.Principals.Add(_users[key.Text]);
             foreach (YamlNode role in user.Find("roles")?.Items ?? [])
             {
                 switch (role.Choose("role", "reader", "writer", "operator"))

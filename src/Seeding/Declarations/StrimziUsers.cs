@@ -67,6 +67,8 @@ internal sealed class StrimziUsers(DeclarationSet set, SeedContext context)
             }
         }
 
+        set.Principals.Add($"User:{user}");
+        set.QuotaUsers.Add(user);
         if (spec?.Find("authorization")?.Allow("type", "acls") is { } authorization)
         {
             authorization.Find("type")?.Choose("authorization type", "simple");

@@ -105,18 +105,8 @@ internal sealed class TopicApplier
 
     private static int ActiveBrokers(MetadataImage image) => image.Cluster.Brokers.Values.Count(broker => broker.IsActive && broker.TakesReplicas);
 
-    private CreateTopicsRequest.CreatableTopic Describe(Plan plan, int brokers, long nowMs) => new()
-    {
-        Name = plan.Topic.Name,
-        NumPartitions = plan.Topic.Partitions,
-        ReplicationFactor = (short)Math.Min(plan.Topic.Replicas, brokers),
-        TargetReplicationFactor = TargetOf(plan.Topic, brokers),
-        LoadedAtMs = FilledTopics.Contains(plan.Topic.Name) ? nowMs : 0,
-        Configs = [.. plan.Configs.Keys.Select(name => new CreateTopicsRequest.CreatableTopicConfig { Name = name, Value = plan.Configs[name] })],
-    };
-
-    /// <summary>The replicas that a topic gets once brokers join; 0 for no more, and -1 for the controller's default.</summary>
-    private static short TargetOf(DeclaredTopic topic, int brokers) => (short)(topic.Replicas == DeclaredTopic.Default || topic.Replicas > brokers ? topic.Replicas : 0);
+    private CreateTopicsRequest.CreatableTopic Describe(Plan plan, int brokers, long nowMs) =>
+        plan.Topic.ToCreatable(plan.Configs, brokers, loadedAtMs: FilledTopics.Contains(plan.Topic.Name) ? nowMs : 0);
 
     /// <summary>Nodes that start together should all get partitions. The number of voters is the only hint at how many there are.</summary>
     private async Task WaitForBrokersAsync(SeedTarget target, CancellationToken cancellation)

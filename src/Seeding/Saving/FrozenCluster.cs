@@ -134,7 +134,7 @@ public sealed class FrozenCluster : IDisposable
         {
             if (!nodeIds.Contains(id))
             {
-                throw new IOException($"The cluster's node {id} is not part of this process, and save and restore need all nodes in one. compat pull copies topics from any cluster.");
+                throw new IOException($"The cluster's node {id} is not part of this process, so its files are not the whole state. Start the cluster, and give a broker's address with -b.");
             }
         }
     }

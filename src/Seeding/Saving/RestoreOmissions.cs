@@ -63,7 +63,7 @@ internal sealed class RestoreOmissions(SavedState state, string file, SeedContex
         settings.Except(image.Configs.Of(resource)).Select(setting => setting.Key);
 
     private IEnumerable<string> MissingAcls(MetadataImage image) => state.Acls
-        .Select(acl => new DeclaredAcl(StateDeclarations.RuleOf(acl), file))
+        .Select(acl => new DeclaredAcl(DeclaredAcl.RuleOf(acl), file))
         .ExceptBy(image.AccessRules.ById.Values.Select(DeclaredAcl.KeyOf), acl => acl.Key)
         .Select(acl => acl.Description);
 

@@ -31,12 +31,6 @@ public sealed class PartitionFiller
     /// <exception cref="SeedException">A batch is damaged or begins below <see cref="EndOffset"/>, or the disk fails.</exception>
     public void Append(Memory<byte> batches)
     {
-        // Old sarama clients stall at a response with only an empty batch. In a new segment, it is fetched together with the next records.
-        if (batches.Length == RecordBatch.HeaderSize)
-        {
-            _leader.Log.Roll();
-        }
-
         AppendResult result = _leader.AppendLoaded(batches);
         if (result.ErrorCode != ErrorCode.None)
         {

@@ -25,6 +25,9 @@ public sealed record SeedContext(BrokerConfig Config, int Brokers, bool IsWholeC
     /// <summary>Whether the state returns to its own brokers, so that its topics follow their startup defaults again.</summary>
     internal bool IsUndo { get; init; }
 
+    /// <summary>Whether the files are for a running cluster, whose settings are unknown.</summary>
+    internal bool IsRemote { get; init; }
+
     /// <summary>The lines of <see cref="Warn"/>.</summary>
     internal ReportLines Warnings { get; } = new();
 
@@ -35,7 +38,7 @@ public sealed record SeedContext(BrokerConfig Config, int Brokers, bool IsWholeC
     internal ReportLines LeftOut { get; } = new();
 
     /// <summary>Whether a listener offers a SCRAM mechanism.</summary>
-    public bool Offers(ScramHash hash) => Config.Listeners.Listeners.Any(listener => Config.HasMechanism(listener.Name, hash.Name));
+    public bool Offers(ScramHash hash) => IsRemote || Config.Listeners.Listeners.Any(listener => Config.HasMechanism(listener.Name, hash.Name));
 
     /// <summary>Logs one line at the level Warning, with control characters escaped.</summary>
     public void Warn(string line)

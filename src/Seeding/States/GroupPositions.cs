@@ -59,6 +59,6 @@ internal static class GroupPositions
         }
     }
 
-    private static OffsetView ToOffset(SavedPosition position) =>
+    public static OffsetView ToOffset(SavedPosition position) =>
         new(new TopicPartition(position.Topic, position.Partition), position.Offset, Lag: null) { Metadata = position.Metadata };
 }

@@ -98,7 +98,7 @@ internal sealed class StateDeclarations(DeclarationSet set, SeedContext context)
 
         AddSettings(ConfigResource.BrokerDefault, state.ClusterSettings, file);
         state.Groups.ForEach(group => AddSettings(new ConfigResource(ConfigResourceType.Group, group.Id), group.Settings, file));
-        state.Acls.ForEach(acl => set.Add(new DeclaredAcl(RuleOf(acl), file) { IsFromState = true }));
+        state.Acls.ForEach(acl => set.Add(new DeclaredAcl(DeclaredAcl.RuleOf(acl), file) { IsFromState = true }));
         state.Quotas.ForEach(quota => set.Add(new DeclaredQuota(RecordOf(quota), file) { IsFromState = true }));
         state.Credentials.ForEach(credential => AddUser(RecordOf(credential), file));
     }
@@ -137,17 +137,6 @@ internal sealed class StateDeclarations(DeclarationSet set, SeedContext context)
             }
         }
     }
-
-    public static CreateAclsRequest.AclCreation RuleOf(SavedAcl acl) => new()
-    {
-        ResourceType = acl.ResourceType,
-        ResourceName = acl.ResourceName,
-        ResourcePatternType = acl.PatternType,
-        Principal = acl.Principal,
-        Host = acl.Host,
-        Operation = acl.Operation,
-        PermissionType = acl.PermissionType,
-    };
 
     public static ClientQuotaRecord RecordOf(SavedQuota quota) => new()
     {

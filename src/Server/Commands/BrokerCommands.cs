@@ -31,6 +31,8 @@ internal static class BrokerCommands
 
     private static Option[] OtherOptions() =>
     [
+        Option.Value("cluster-secret-file", "FILE", "for --secure: the secret that all nodes share; COMPAT_CLUSTER_SECRET takes the same text"),
+        Option.Value("certificates", "DIRECTORY", "for --secure: use its tls.crt, tls.key and ca.crt instead of generated certificates"),
         ClusterOptions.From(),
         Option.Flag("dry-run", "check the files of --from, print what would be loaded, and exit"),
         ClusterOptions.NoFlush(),

@@ -38,6 +38,10 @@ internal sealed record CommandLine
 
     public IReadOnlyList<(string Name, string Password)> Users { get; private init; } = [];
 
+    public string? ClusterSecretFile { get; private init; }
+
+    public string? CertificateFolder { get; private init; }
+
     public bool ChecksHealth { get; private init; }
 
     /// <summary>The brokers of <c>compat status -b</c>.</summary>
@@ -99,6 +103,8 @@ internal sealed record CommandLine
         CommandLine line = Of(new ClusterArguments(parsed)) with
         {
             IsDryRun = parsed.Has("dry-run"),
+            ClusterSecretFile = SecurePathOf(parsed, "cluster-secret-file"),
+            CertificateFolder = SecurePathOf(parsed, "certificates"),
             ChecksHealth = isStatus || parsed.Has("health"),
             Servers = isStatus ? ServersOf(parsed) : [],
             ImageCommand = [.. arguments.Skip(own)],
@@ -110,6 +116,14 @@ internal sealed record CommandLine
         }
 
         return line;
+    }
+
+    private static string? SecurePathOf(ParsedArguments parsed, string option)
+    {
+        string? path = parsed.Text(option);
+        UsageException.ThrowIf(path is "", $"--{option} needs a value");
+        UsageException.ThrowIf(path is not null && !parsed.Has("secure"), $"--{option} needs --secure");
+        return path;
     }
 
     private static ListenerEndpoint[] ServersOf(ParsedArguments parsed)

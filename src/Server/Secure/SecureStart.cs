@@ -23,13 +23,13 @@ internal sealed class SecureStart
     private const string PlainModule = "org.apache.kafka.common.security.plain.PlainLoginModule";
     private const string ScramModule = "org.apache.kafka.common.security.scram.ScramLoginModule";
 
-    // The brokers of one process authenticate to each other as this user, with a random password.
+    // The nodes log in at each other as this user. Without a cluster secret, its password is random.
     private const string NodeUser = "compat-node";
 
     private readonly string _firstUser;
     private readonly SettingFiles _files;
     private readonly TimeProvider _time;
-    private readonly string _nodePassword = Convert.ToHexString(RandomNumberGenerator.GetBytes(32));
+    private readonly string _randomPassword = Convert.ToHexString(RandomNumberGenerator.GetBytes(32));
     private OwnAuthority? _authority;
     private string? _ownDirectory;
     private string? _listenerWarning;
@@ -45,6 +45,12 @@ internal sealed class SecureStart
     /// <summary>The users. A changed users file replaces them.</summary>
     public IReadOnlyList<(string Name, string Password)> Users { get; set; }
 
+    /// <summary>The secret of a cluster of several processes; null without one. A changed file replaces it.</summary>
+    public ClusterSecret? Secret { get; set; }
+
+    /// <summary>The folder with the user's tls.crt and tls.key; null to generate certificates.</summary>
+    public string? CertificateFolder { get; init; }
+
     /// <summary>Whether no override replaces <see cref="LoginModules"/>.</summary>
     public bool OwnsLoginModules { get; private set; }
 
@@ -53,8 +59,9 @@ internal sealed class SecureStart
     {
         get
         {
-            string users = string.Concat(Users.Append((Name: NodeUser, Password: _nodePassword)).Select(user => $" \"user_{Escape(user.Name)}\"=\"{Escape(user.Password)}\""));
-            return $"{PlainModule} required username=\"{NodeUser}\" password=\"{_nodePassword}\"{users}; {ScramModule} required{users};";
+            string password = Secret?.NodePassword ?? _randomPassword;
+            string users = string.Concat(Users.Append((Name: NodeUser, Password: password)).Select(user => $" \"user_{Escape(user.Name)}\"=\"{Escape(user.Password)}\""));
+            return $"{PlainModule} required username=\"{NodeUser}\" password=\"{password}\"{users}; {ScramModule} required{users};";
         }
     }
 
@@ -66,12 +73,22 @@ internal sealed class SecureStart
 
     public OwnAuthority Authority => _authority ?? throw new InvalidOperationException("There are no settings yet.");
 
+    private string KeyStore => CertificateFolder is null ? Authority.ServerFile : Path.Combine(CertificateFolder, "tls.crt");
+
+    // A public authority's Secret has no ca.crt. The nodes then trust the issuers in their own chain.
+    private string TrustStore => CertificateFolder switch
+    {
+        null => Authority.AuthorityFile,
+        _ when Path.Combine(CertificateFolder, "ca.crt") is var authority && _files.Exists(authority) => authority,
+        _ => KeyStore,
+    };
+
     /// <summary>Adds settings to those of the command line. The certificates that they name are created by <see cref="PrepareAsync"/>.</summary>
     /// <exception cref="ConfigException">A listener would be unprotected.</exception>
     public ConfigInputs Protect(ConfigInputs inputs)
     {
-        _ownDirectory = VolumeOf(inputs) is null ? Path.Combine(Path.GetDirectoryName(inputs.Host.DataDirectory)!, "certificates") : null;
-        _authority = new OwnAuthority(_files, _ownDirectory ?? VolumeOf(inputs)!, _time);
+        _ownDirectory = VolumeOf(inputs) is null ? FindOwnDirectory(inputs) : null;
+        _authority = new OwnAuthority(_files, _ownDirectory ?? VolumeOf(inputs)!, _time) { SharedKey = Secret?.AuthorityKey };
         OwnsLoginModules = !inputs.Overrides.Any(assignment => assignment.Name == LoginSetting);
         (string Name, string Value)[] settings =
         [
@@ -84,9 +101,9 @@ internal sealed class SecureStart
             (LoginSetting, LoginModules),
             ("java.security.auth.login.config", ""),
             ("ssl.keystore.type", "PEM"),
-            ("ssl.keystore.location", _authority.ServerFile),
+            ("ssl.keystore.location", KeyStore),
             ("ssl.truststore.type", "PEM"),
-            ("ssl.truststore.location", _authority.AuthorityFile),
+            ("ssl.truststore.location", TrustStore),
         ];
 
         ConfigAssignment[] iam = HasAwsIam ? [new(IamMechanism.Setting, "true", "--aws-iam")] : [];
@@ -108,10 +125,21 @@ internal sealed class SecureStart
 
     /// <summary>Creates any missing certificates, for this machine's names and all advertised hosts.</summary>
     /// <exception cref="IOException">The certificates cannot be stored.</exception>
+    /// <exception cref="FormatException">Other processes could not log in.</exception>
     public async Task PrepareAsync(IReadOnlyList<BrokerConfig> configs)
     {
+        if (configs is [{ Quorum.HasOthers: true }] && OwnsLoginModules && Secret is null)
+        {
+            throw new FormatException(ClusterSecret.Missing);
+        }
+
+        if (CertificateFolder is not null)
+        {
+            return;
+        }
+
         IEnumerable<ListenerEndpoint> endpoints = configs.SelectMany(config => config.Listeners.Listeners.Concat(config.Listeners.Advertised.Values).Concat(config.Registry.Listeners));
-        IEnumerable<string> told = endpoints.Where(endpoint => !endpoint.IsEveryAddress).Select(endpoint => endpoint.Host!);
+        IEnumerable<string> told = endpoints.Where(endpoint => !endpoint.IsEveryAddress).Select(endpoint => endpoint.Host!).Concat(ControllerHostsOf(configs[0]));
         try
         {
             if (_ownDirectory is not null)
@@ -129,7 +157,7 @@ internal sealed class SecureStart
 
     /// <summary>Client settings that are ready to paste, except for the password, which must not be logged.</summary>
     public IEnumerable<string> Describe(string bootstrapServers) =>
-        new ClientInstructions(bootstrapServers, Authority.AuthorityFile, _firstUser, HostShell.Quote).All;
+        new ClientInstructions(bootstrapServers, TrustStore, _firstUser, HostShell.Quote).All;
 
     /// <summary>
     /// The certificates are next to this user's data directories. A container keeps only its volumes, so there they are in the
@@ -138,13 +166,28 @@ internal sealed class SecureStart
     private static string? VolumeOf(ConfigInputs inputs) =>
         inputs.Host.IsContainer && ConfigText.SplitList((inputs.Find("log.dirs") ?? inputs.Find("log.dir"))?.Value ?? "") is [var volume, ..] ? volume : null;
 
+    private static IEnumerable<string> ControllerHostsOf(BrokerConfig config) => config.Listeners.ControllerListeners
+        .Concat(config.Listeners.AdvertisedControllers.Values)
+        .Where(endpoint => !endpoint.IsEveryAddress)
+        .Select(endpoint => endpoint.Host!)
+        .Concat(config.Quorum.Voters.Where(voter => voter.NodeId == config.Node.NodeId).Select(voter => voter.Host));
+
+    // A cluster's node must replace neither the authority of this user's own broker nor the certificate of another node on this machine.
+    private string FindOwnDirectory(ConfigInputs inputs)
+    {
+        string directory = Path.Combine(Path.GetDirectoryName(inputs.Host.DataDirectory)!, "certificates");
+        string id = (inputs.Find("node.id") ?? inputs.Find("broker.id"))?.Value.Trim() ?? "1";
+        return Secret is null ? directory : Path.Combine(directory, $"node-{id}");
+    }
+
     /// <summary>Checks the names of the listeners, and returns whether the given listeners stay.</summary>
     private bool CheckListeners(ConfigInputs inputs)
     {
         bool IsOverridden(string name) => inputs.Overrides.Any(assignment => assignment.Name == name);
 
         ConfigAssignment? listeners = inputs.Find("listeners");
-        bool keeps = listeners is not null && (IsOverridden("listeners") || listeners.Value.Contains($"{Listener}://", StringComparison.OrdinalIgnoreCase));
+        bool isInCluster = Secret is not null || inputs.Find("controller.quorum.voters")?.Value.Contains(',', StringComparison.Ordinal) == true;
+        bool keeps = listeners is not null && (isInCluster || IsOverridden("listeners") || listeners.Value.Contains($"{Listener}://", StringComparison.OrdinalIgnoreCase));
 
         // A user's own map may give any name a protocol, so only the loaded configuration can be checked.
         if (!IsOverridden("listener.security.protocol.map"))

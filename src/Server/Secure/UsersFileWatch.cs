@@ -5,7 +5,10 @@ using Microsoft.Extensions.Logging;
 
 namespace Compat.Server.Secure;
 
-/// <summary>Gives the brokers the users of a changed <c>--users-file</c>. Otherwise a removed user could log in until the next restart.</summary>
+/// <summary>
+/// Gives the brokers the logins of a changed <c>--users-file</c> or <c>--cluster-secret-file</c>. Otherwise a removed user could log in
+/// until the next restart.
+/// </summary>
 internal sealed partial class UsersFileWatch : IDisposable
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
@@ -25,12 +28,16 @@ internal sealed partial class UsersFileWatch : IDisposable
         _secure = secure;
         _brokers = brokers;
         _logger = logger;
-        _seen = [.. line.UserFiles.Select(file => file.ReadVersion)];
+        _seen = [.. line.UserFiles.Select(file => file.ReadVersion), .. SecretVersion];
         if (_seen.Length > 0)
         {
             _timer = HostMachine.Time.CreateTimer(_ => Check(), state: null, Interval, Interval);
         }
     }
+
+    // Generated certificates follow from the secret too, and only a start replaces them. A pipe has no version.
+    private (DateTime Time, long Length)?[] SecretVersion =>
+        _line is { ClusterSecretFile: { } file, CertificateFolder: not null } ? [HostMachine.VersionOf(file)] : [];
 
     public void Dispose() => _timer?.Dispose();
 
@@ -38,7 +45,7 @@ internal sealed partial class UsersFileWatch : IDisposable
     private void Check()
     {
         using Lock.Scope alone = _lock.EnterScope();
-        (DateTime Time, long Length)?[] versions = [.. _line.UserFiles.Select(file => file.Version)];
+        (DateTime Time, long Length)?[] versions = [.. _line.UserFiles.Select(file => file.Version), .. SecretVersion];
         bool isSettled = versions.SequenceEqual(_seen);
         _seen = versions;
         if (isSettled && _hasChanged)
@@ -53,7 +60,12 @@ internal sealed partial class UsersFileWatch : IDisposable
     {
         try
         {
-            _secure.Users = SecureUsers.ReadAll(_line, HostMachine.ReadEnvironment());
+            IReadOnlyDictionary<string, string> environment = HostMachine.ReadEnvironment();
+            _secure.Users = SecureUsers.ReadAll(_line, environment);
+            if (SecretVersion is [not null])
+            {
+                _secure.Secret = ClusterSecret.Read(_line.ClusterSecretFile, environment);
+            }
         }
         catch (Exception e) when (e is FormatException or IOException or UnauthorizedAccessException)
         {
@@ -72,6 +84,6 @@ internal sealed partial class UsersFileWatch : IDisposable
     [LoggerMessage(Level = LogLevel.Information, Message = "The users file has changed. New logins are checked against {Count} user(s)")]
     private partial void LogReloaded(int count);
 
-    [LoggerMessage(Level = LogLevel.Error, Message = "The previous users stay valid, because the changed users file cannot be used: {Problem}")]
+    [LoggerMessage(Level = LogLevel.Error, Message = "The previous logins stay valid, because a changed file cannot be used: {Problem}")]
     private partial void LogUnchanged(string problem);
 }

@@ -59,8 +59,7 @@ internal sealed class BrokerFinder
     {
         if (_server?.IsOnThisMachine() == false)
         {
-            throw new IOException(
-                $"{_server.Host} is not this machine. Run the command where the broker runs, or copy topics with compat pull.");
+            throw new OtherClusterException(_server.ToString());
         }
 
         if (_line.IsEphemeral)
@@ -155,7 +154,9 @@ internal sealed class BrokerFinder
 
             if (HostMachine.Time.GetElapsedTime(start) > ControlDelay)
             {
-                throw new IOException(DescribeStranger(address, reported));
+                // A forwarded port leads to a broker whose directories are on another machine.
+                bool isElsewhere = _server is not null && !_isDirectoryNamed && reported.Count > 0 && !reported.Exists(_storage.DirectoryExists);
+                throw isElsewhere ? new OtherClusterException(address.ToString()) : new IOException(DescribeStranger(address, reported));
             }
 
             Task.Delay(RetryDelay, HostMachine.Time).Wait();
@@ -173,7 +174,7 @@ internal sealed class BrokerFinder
 
         return $"{who}, and this command cannot reach it with these options. Give the broker's own --config or "
             + "--override log.dirs=DIRECTORY, and run the command as its user and in its container. "
-            + $"For a stopped broker, name its directory in the same way, such as {_root}.";
+            + $"For a stopped broker, name its directory in the same way, such as {_root}. For a cluster with logins, add --command-config.";
     }
 
     private FoundBroker? ConnectToListener(int port, List<string> reported)

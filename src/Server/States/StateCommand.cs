@@ -1,9 +1,13 @@
 using System.Runtime.InteropServices;
+using Compat.Client.Cluster;
+using Compat.Operations.Maintenance;
 using Compat.Platform.Files;
 using Compat.Platform.Processes;
+using Compat.Seeding.Applying;
 using Compat.Seeding.Saving;
 using Compat.Seeding.Sources;
 using Compat.Server.Commands;
+using Compat.Server.Machine;
 using Compat.Tools.Framework;
 using Compat.Wire;
 
@@ -23,6 +27,10 @@ internal static class StateCommand
             StateReport report = request.Mode is { } mode ? Restore(arguments, request, mode) : Save(arguments, request);
             return new StateResult(report.Summary, report.Warnings, report.IsPartial);
         }
+        catch (OtherClusterException e)
+        {
+            return new StateResult("", [], IsPartial: false) { ClusterAddress = arguments.Server is null ? e.Address : ClientSettings.WithDefaultHost(arguments.Server) };
+        }
         catch (ObjectDisposedException)
         {
             throw new ToolException("Interrupted");
@@ -32,6 +40,28 @@ internal static class StateCommand
         {
             throw new ToolException(e.Message);
         }
+    }
+
+    /// <summary>Restores a file into a cluster that is reached as a client. Returns whether nothing was left out.</summary>
+    public static async Task<bool> RestoreClusterAsync(MaintenanceContext context, StateArguments arguments)
+    {
+        var restore = new ClusterRestore(context, arguments.File ?? "standard input", onlyAdds: arguments.Action == StateAction.Add);
+        using Stream input = OpenInput(arguments.File);
+        if (arguments.File is not null && input.CanSeek)
+        {
+            return await restore.RunAsync(() => OpenInput(arguments.File));
+        }
+
+        // A restore reads its file several times.
+        using var directory = EphemeralDirectory.Create(HostMachine.CreateStorage(), HostMachine.CreateTemporaryDirectory);
+        string path = Path.Combine(directory.Path, "state");
+        using (var copy = new PendingFile(path))
+        {
+            input.CopyTo(copy.Stream);
+            copy.Complete();
+        }
+
+        return await restore.RunAsync(() => OpenInput(path));
     }
 
     private static RestoreMode? ModeOf(StateAction action) => action switch
@@ -124,6 +154,11 @@ internal static class StateCommand
         catch (EndOfStreamException e)
         {
             throw new IOException(ifLost, e);
+        }
+
+        if (response[0] == StateRequest.HasOtherNodes)
+        {
+            throw new OtherClusterException(response[1..]);
         }
 
         if (response[0] is not (StateRequest.Done or StateRequest.Partial))

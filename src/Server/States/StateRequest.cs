@@ -18,6 +18,9 @@ internal sealed record StateRequest(RestoreMode? Mode, SaveOptions Options, stri
     /// <summary>The first character of a response whose rest is an error.</summary>
     public const char Failed = '-';
 
+    /// <summary>The first character of a response of a node with peers in other processes. The rest is its address.</summary>
+    public const char HasOtherNodes = '>';
+
     private const int PasswordsFlag = 1;
     private const int IncompleteFlag = 2;
 

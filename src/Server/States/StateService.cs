@@ -20,6 +20,12 @@ internal sealed class StateService(BrokerService service, ControlChannel channel
         try
         {
             var request = StateRequest.Decode(channel.Receive());
+            if (HasOtherNodes())
+            {
+                channel.Send(StateRequest.HasOtherNodes + service.Brokers[0].BootstrapServers.Split(',')[0]);
+                return;
+            }
+
             StateReport report = request.Mode is { } mode ? RestoreAlone(mode, request) : Save(request);
 
             // A warning may quote a client id, which must not become a line of its own.
@@ -35,6 +41,10 @@ internal sealed class StateService(BrokerService service, ControlChannel channel
 
         channel.Send(response);
     }
+
+    // Only a single broker can have peers elsewhere. During a restore it has no parts, and is alone.
+    private bool HasOtherNodes() => service.Brokers is [{ Config.Node.IsBroker: true, ConsoleHost: { } host } node]
+        && host.Image.Cluster.Brokers.Keys.Concat(host.Image.Cluster.Controllers.Keys).Any(id => id != node.Config.Node.NodeId);
 
     private StateReport Save(StateRequest request)
     {

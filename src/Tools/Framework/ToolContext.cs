@@ -1,3 +1,4 @@
+using Compat.Operations.Maintenance;
 using Compat.Platform.Files;
 using Compat.Platform.Network;
 
@@ -68,6 +69,12 @@ public sealed record ToolContext
 
     /// <summary>Saves or restores a broker of this machine, which needs the broker's code. Returns the lines for the user.</summary>
     public Func<StateArguments, StateResult>? SaveOrRestore { get; init; }
+
+    /// <summary>Restores a state into a running cluster, which needs the seed's code. Returns whether nothing was left out.</summary>
+    public Func<MaintenanceContext, StateArguments, Task<bool>>? RestoreCluster { get; init; }
+
+    /// <summary>Runs compat apply, which needs the seed's code.</summary>
+    public Func<MaintenanceContext, ApplyOptions, Task>? Apply { get; init; }
 
     /// <summary>Declares the commands that are no tools, by name, for completion. The broker is "start".</summary>
     public Func<Dictionary<string, Command>>? DeclareOtherCommands { get; init; }

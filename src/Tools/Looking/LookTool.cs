@@ -68,6 +68,11 @@ internal static class LookTool
         }
 
         view.PrintProblems(name, servers: properties["bootstrap.servers"]);
+        if (name is null && !run.IsJson && await ClusterHealth.FindTroubleAsync(client, run.Interrupted) is { } trouble)
+        {
+            run.Out.WriteLine($"\nThe cluster is not healthy: {trouble}. compat cluster health has the remedy.");
+        }
+
         if (view.Diagnosis.Failure is { } failure)
         {
             problems.Add($"the list of problems is missing: {failure}");

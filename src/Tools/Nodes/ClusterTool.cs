@@ -1,5 +1,6 @@
 using Compat.Client.Cluster;
 using Compat.Tools.Framework;
+using Compat.Tools.Maintenance;
 using Compat.Tools.Versions;
 using Compat.Wire.Messages;
 
@@ -18,7 +19,7 @@ internal static class ClusterTool
             Connection.OldCommandConfig("config"),
         ];
         Option id = Option.Value("id", "ID", "the node's id").Short('i').Integer().Required();
-        return new(Dialect.Argparse, "Prints the id and the nodes of a cluster, and unregisters nodes.")
+        return new(Dialect.Argparse, "Checks and balances a cluster, prints its id and nodes, and removes nodes.")
         {
             Options = [Option.Output()],
             Subcommands =
@@ -31,6 +32,7 @@ internal static class ClusterTool
                     Options = [.. connection, Option.Flag("include-fenced-brokers", "also print brokers that are registered but not running")],
                 },
                 new("api-versions", "Prints the API versions of each broker or controller.", PrintVersionsAsync) { Options = connection },
+                .. ClusterCommands.Declare(),
             ],
             OnFailure = AdminCalls.Report,
         };

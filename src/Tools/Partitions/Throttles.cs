@@ -1,4 +1,5 @@
 using Compat.Client.Cluster;
+using Compat.Operations.Maintenance;
 using Compat.Replication.Metadata;
 using Compat.Tools.Configs;
 using Compat.Tools.Framework;
@@ -10,11 +11,7 @@ namespace Compat.Tools.Partitions;
 /// <summary>The settings that limit the traffic of a reassignment.</summary>
 internal static class Throttles
 {
-    private const string LeaderRate = "leader.replication.throttled.rate";
-    private const string FollowerRate = "follower.replication.throttled.rate";
     private const string DirectoryRate = "replica.alter.log.dirs.io.max.bytes.per.second";
-    private const string LeaderReplicas = "leader.replication.throttled.replicas";
-    private const string FollowerReplicas = "follower.replication.throttled.replicas";
 
     /// <summary>Applies --throttle to the plan and to the reassignments in progress, and --replica-alter-log-dirs-throttle to the plan.</summary>
     public static async Task SetAsync(ToolRun run, KafkaClient client, List<Assignment> plan, List<Assignment> current, Dictionary<TopicPartition, Ongoing> ongoing)
@@ -30,11 +27,10 @@ internal static class Throttles
             List<Transfer> transfers = TransfersOf(plan, current, ongoing);
             foreach (IGrouping<string, Transfer> topic in transfers.GroupBy(each => each.Partition.Topic))
             {
-                Dictionary<string, string> replicas = new() { [LeaderReplicas] = Format(topic, each => each.Sources), [FollowerReplicas] = Format(topic, each => each.Targets) };
-                await ConfigRequests.AlterAsync(run, client, ConfigResource.Topic(topic.Key), replicas, []);
+                await ConfigRequests.AlterAsync(run, client, ConfigResource.Topic(topic.Key), MoveThrottle.SettingsOf(topic), []);
             }
 
-            await AlterBrokersAsync(run, client, transfers.SelectMany(each => each.Sources.Concat(each.Targets)), new() { [LeaderRate] = $"{rate}", [FollowerRate] = $"{rate}" }, []);
+            await AlterBrokersAsync(run, client, transfers.SelectMany(each => each.Sources.Concat(each.Targets)), new() { [MoveThrottle.LeaderRate] = $"{rate}", [MoveThrottle.FollowerRate] = $"{rate}" }, []);
             run.Out.WriteLine($"The inter-broker throttle limit was set to {rate} B/s");
         }
 
@@ -43,9 +39,6 @@ internal static class Throttles
             await AlterBrokersAsync(run, client, plan.SelectMany(each => each.Moves).Select(move => move.Broker), new() { [DirectoryRate] = $"{directoryRate}" }, []);
             run.Out.WriteLine($"The replica-alter-dir throttle limit was set to {directoryRate} B/s");
         }
-
-        static string Format(IEnumerable<Transfer> topic, Func<Transfer, List<int>> brokers) =>
-            string.Join(',', topic.SelectMany(each => brokers(each).Select(broker => $"{each.Partition.Partition}:{broker}")).Sorted());
     }
 
     /// <summary>Removes the throttles of all brokers and of the plan's topics, unless --preserve-throttles is given.</summary>
@@ -58,12 +51,12 @@ internal static class Throttles
 
         List<int> brokers = [.. (await run.DescribeNodesAsync(client)).Brokers.Select(broker => broker.BrokerId).Union(plan.SelectMany(each => each.Replicas)).Order()];
         run.Out.WriteLine($"Clearing broker-level throttles on broker{(brokers.Count == 1 ? "" : "s")} {string.Join(',', brokers)}");
-        await AlterBrokersAsync(run, client, brokers, [], [LeaderRate, FollowerRate, DirectoryRate]);
+        await AlterBrokersAsync(run, client, brokers, [], [MoveThrottle.LeaderRate, MoveThrottle.FollowerRate, DirectoryRate]);
         List<string> topics = [.. plan.Select(each => each.Partition.Topic).Distinct()];
         run.Out.WriteLine($"Clearing topic-level throttles on topic{(topics.Count == 1 ? "" : "s")} {string.Join(',', topics)}");
         foreach (string topic in topics)
         {
-            await ConfigRequests.AlterAsync(run, client, ConfigResource.Topic(topic), [], [LeaderReplicas, FollowerReplicas]);
+            await ConfigRequests.AlterAsync(run, client, ConfigResource.Topic(topic), [], [MoveThrottle.LeaderReplicas, MoveThrottle.FollowerReplicas]);
         }
     }
 
@@ -91,7 +84,4 @@ internal static class Throttles
             await ConfigRequests.AlterAsync(run, client, ConfigResource.Broker(broker), added, deleted);
         }
     }
-
-    /// <summary>The brokers that have a partition, and those that copy it.</summary>
-    private sealed record Transfer(TopicPartition Partition, List<int> Sources, List<int> Targets);
 }

@@ -1,4 +1,3 @@
-using System.Globalization;
 using Compat.Operations.Pulling;
 using Compat.Operations.States;
 using Compat.Tools.Framework;
@@ -33,9 +32,9 @@ internal static class PullArguments
     {
         Topics = run.Arguments.Words,
         Selection = SelectionOf(run),
-        MaxBytes = SizeOf(run.Arguments, "max-bytes"),
+        MaxBytes = SizeOption.Read(run.Arguments, "max-bytes"),
         IsLimitChosen = run.Arguments.Has("max-bytes"),
-        Rate = SizeOf(run.Arguments, "rate"),
+        Rate = SizeOption.Read(run.Arguments, "rate"),
         Groups = run.Arguments.All("group"),
         WithSchemas = run.Arguments.Has("schemas"),
         WithoutSettings = run.Arguments.Has("without-settings"),
@@ -91,28 +90,5 @@ internal static class PullArguments
         }
 
         return files.ReadBytes(path);
-    }
-
-    private static long SizeOf(ParsedArguments arguments, string option)
-    {
-        const NumberStyles Styles = NumberStyles.AllowDecimalPoint | NumberStyles.AllowTrailingWhite;
-        string text = arguments.Text(option)!;
-        string size = text.ToUpperInvariant().Replace("/S", "", StringComparison.Ordinal).TrimEnd('B');
-        int kilo = 1000;
-        if (size is [.., 'K' or 'M' or 'G' or 'T', 'I'])
-        {
-            kilo = 1024;
-            size = size[..^1];
-        }
-
-        int power = size is [.., var unit] ? "KMGT".IndexOf(unit, StringComparison.Ordinal) + 1 : 0;
-        bool isNumber = double.TryParse(power > 0 ? size[..^1] : size, Styles, CultureInfo.InvariantCulture, out double number);
-        double bytes = number * Math.Pow(kilo, power);
-        if (!isNumber || bytes is not (>= 1 and < 1e18))
-        {
-            throw UsageException.BadValue(option, "a size such as 500kB, 20MB or 1GB", text);
-        }
-
-        return (long)bytes;
     }
 }

@@ -1,4 +1,5 @@
 using Compat.Client.Cluster;
+using Compat.Operations.Maintenance;
 using Compat.Operations.Pulling;
 using Compat.Platform.Shells;
 using Compat.Tools.Framework;
@@ -26,7 +27,7 @@ internal sealed class PullReport(ToolRun run)
         run.Print(table);
         string more = options.Selection.Last is { } last ? $", and earlier ones until it has {last} records of a partition" : "";
         run.Out.WriteLine($"A pull reads these offsets{more}.");
-        run.Out.WriteLine($"It reads at most {Size(options.MaxBytes)}, at {Size(options.Rate)} a second.");
+        run.Out.WriteLine($"It reads at most {Amounts.Bytes(options.MaxBytes)}, at {Amounts.Bytes(options.Rate)} a second.");
         run.Out.WriteLine($"It can only send these requests: {string.Join(", ", ReadOnlyRequests.Keys.ToArray())}.");
         run.Out.WriteLine("This dry run has read no record and written no file.");
     }
@@ -58,7 +59,7 @@ internal sealed class PullReport(ToolRun run)
             run.Out.WriteLine($"These partitions were cut short by --max-bytes {run.Arguments.Text("max-bytes")}: {cut}");
         }
 
-        run.Out.WriteLine($"Wrote {result.Partitions.Sum(each => each.Records)} record(s) to {path} ({Size(result.FileBytes)}). "
+        run.Out.WriteLine($"Wrote {result.Partitions.Sum(each => each.Records)} record(s) to {path} ({Amounts.Bytes(result.FileBytes)}). "
             + $"Start a broker with: compat --from {HostShell.Quote(path)}");
     }
 
@@ -67,14 +68,6 @@ internal sealed class PullReport(ToolRun run)
 
     private static string? Range(long first, long last) => first <= last ? $"{first}-{last}" : null;
 
-    private static string Size(long bytes) => bytes switch
-    {
-        >= 1_000_000_000 => $"{JavaText.Fixed(bytes / 1e9, 1)} GB",
-        >= 1_000_000 => $"{JavaText.Fixed(bytes / 1e6, 1)} MB",
-        >= 1_000 => $"{JavaText.Fixed(bytes / 1e3, 1)} kB",
-        _ => $"{bytes} bytes",
-    };
-
     private void Print(PullProgress now) =>
-        Warn($"{JavaText.Fixed(now.Seconds, 0)} s, {Size(now.BytesRead)} read, {now.RecordsKept} records kept, {now.Stage}");
+        Warn($"{JavaText.Fixed(now.Seconds, 0)} s, {Amounts.Bytes(now.BytesRead)} read, {now.RecordsKept} records kept, {now.Stage}");
 }

@@ -35,7 +35,8 @@ internal static class StateTools
 
     private static Command Declare(string description, Func<ToolRun, StateArguments> parse, Option[] options, string? notice = null) => new(
         Dialect.Broker,
-        $"{description}\nIt finds the broker on this machine by its address, or by the broker's own options and environment.",
+        $"{description}\nIt finds the broker on this machine by its address, or by the broker's own options and environment.\n"
+            + "Any other cluster is reached as a client. A restore then only fills topics that are missing or empty.",
         run => Run(run, parse(run)))
     {
         Words = "FILE",
@@ -43,7 +44,8 @@ internal static class StateTools
         InterruptNotice = notice,
         Options =
         [
-            Option.Value("bootstrap-server", "HOST:PORT", "a running broker on this machine; a port is enough").Short('b'),
+            Option.Value("bootstrap-server", "HOST:PORT", "a running broker; a port is enough").Short('b'),
+            .. ClusterStates.Options(),
             .. options,
             .. ClusterOptions.Selection(),
         ],
@@ -51,9 +53,25 @@ internal static class StateTools
 
     private static Task<int> Run(ToolRun run, StateArguments arguments)
     {
-        AllowedFindings allowed = arguments.Action == StateAction.Save ? default : AllowOption.Read(run.Arguments, FindingKind.Partial);
+        if (arguments.Action != StateAction.Save)
+        {
+            // A misspelt name must not show only after the restore.
+            AllowOption.Read(run.Arguments, FindingKind.Partial);
+        }
+
+        if (ClusterStates.IsSelected(run.Arguments))
+        {
+            return ClusterStates.RunAsync(run, arguments, servers: null);
+        }
+
         var perform = run.Context.SaveOrRestore ?? throw new ToolException("save and restore need the program compat");
-        (string summary, IReadOnlyList<string> warnings, bool isPartial) = perform(arguments);
+        StateResult result = perform(arguments);
+        if (result.ClusterAddress is { } address)
+        {
+            return ClusterStates.RunAsync(run, arguments, address);
+        }
+
+        (string summary, IReadOnlyList<string> warnings, bool isPartial) = result;
         foreach (string warning in warnings)
         {
             run.Error.WriteLine($"compat: warning: {OutputWriter.Escape(warning)}");
@@ -62,13 +80,18 @@ internal static class StateTools
         bool isOutputTaken = arguments is { Action: StateAction.Save, File: null };
         OutputWriter output = isOutputTaken ? run.Error : run.Out;
         output.WriteLine(OutputWriter.Escape(summary));
-        if (isPartial && !allowed.Contains(FindingKind.Partial))
+        return Task.FromResult(ExitCodeOf(run, isPartial));
+    }
+
+    public static int ExitCodeOf(ToolRun run, bool isPartial)
+    {
+        if (isPartial && !AllowOption.Read(run.Arguments, FindingKind.Partial).Contains(FindingKind.Partial))
         {
             run.Error.WriteLine("compat: the restore is partial. The warnings name what is left out. --allow-partial accepts that, and exits with 0.");
-            return Task.FromResult(PartialExitCode);
+            return PartialExitCode;
         }
 
-        return Task.FromResult(0);
+        return 0;
     }
 
     private static StateArguments ParseSave(ToolRun run)

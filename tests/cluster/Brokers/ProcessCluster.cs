@@ -31,15 +31,17 @@ internal sealed class ProcessCluster : IAsyncDisposable
     /// <param name="binary">The native binary, or null for what the build made.</param>
     /// <param name="settingsOf">Settings of one node, by its id; they win.</param>
     /// <param name="hasOwnController">Whether the last node is the only controller and no broker, so that it outlives any number of brokers.</param>
+    /// <param name="lastVoter">The id of the last node that is listed as a voter, if later ones are not.</param>
     public static ProcessCluster Create(
         int count = 3,
         IReadOnlyDictionary<string, string>? settings = null,
         string? binary = null,
         Func<int, IReadOnlyDictionary<string, string>>? settingsOf = null,
-        bool hasOwnController = false)
+        bool hasOwnController = false,
+        int? lastVoter = null)
     {
         HeldPorts ports = new(2 * count);
-        string voters = string.Join(',', Enumerable.Range(1, count).Where(IsController).Select(id => $"{id}@127.0.0.1:{ports[(2 * id) - 1]}"));
+        string voters = string.Join(',', Enumerable.Range(1, lastVoter ?? count).Where(IsController).Select(id => $"{id}@127.0.0.1:{ports[(2 * id) - 1]}"));
         TemporaryDirectory directory = new();
         return new ProcessCluster(directory, ports,
         [

@@ -38,6 +38,9 @@ internal sealed class Workload : IAsyncDisposable
     /// <summary>The producers' settings beyond the usual ones.</summary>
     public Action<ProducerConfig> Configure { get; init; } = _ => { };
 
+    /// <summary>The settings with which all its clients log in.</summary>
+    public IReadOnlyDictionary<string, string> Login { get; init; } = new Dictionary<string, string>();
+
     public int Acknowledged => Recorder.Count(operation => operation is { Outcome: Outcome.Acknowledged, Steps: [Send, ..] });
 
     /// <summary>The acknowledged writes to one partition.</summary>
@@ -49,7 +52,7 @@ internal sealed class Workload : IAsyncDisposable
 
     public async Task CreateTopicAsync(params (string Name, string Value)[] configs)
     {
-        using Admin admin = new AdminClientBuilder(new AdminClientConfig { BootstrapServers = _bootstrap() }).Build();
+        using Admin admin = new AdminClientBuilder(new AdminClientConfig(Login.ToDictionary()) { BootstrapServers = _bootstrap() }).Build();
         await admin.CreateTopicsAsync([new TopicSpecification
         {
             Name = _topic,
@@ -103,7 +106,7 @@ internal sealed class Workload : IAsyncDisposable
     private async Task ProduceAsync()
     {
         int process = Recorder.NewProcess();
-        ProducerConfig config = new()
+        ProducerConfig config = new(Login.ToDictionary())
         {
             BootstrapServers = _bootstrap(),
             EnableIdempotence = true,
@@ -187,7 +190,7 @@ internal sealed class Workload : IAsyncDisposable
         }
     }
 
-    private IConsumer<Null, long> NewConsumer() => new ConsumerBuilder<Null, long>(new ConsumerConfig
+    private IConsumer<Null, long> NewConsumer() => new ConsumerBuilder<Null, long>(new ConsumerConfig(Login.ToDictionary())
     {
         BootstrapServers = _bootstrap(),
         GroupId = "history",

@@ -60,6 +60,7 @@ internal sealed record StaticSettings(
         AddNodeId(given, values, profile);
         AddListeners(given, values, profile, inputs.Host.IsContainer);
         AddReplicationFactor(values, profile, inputs.LocalBrokers);
+        DropControllerRole(values);
         if (inputs.IsDataDisposable && profile.Remove(BrokerDefaults.FlushSetting))
         {
             values.Remove(BrokerDefaults.FlushSetting);
@@ -199,6 +200,27 @@ internal sealed record StaticSettings(
         }
 
         int Count(string name) => ConfigText.SplitList(values.GetValueOrDefault(name, "")).Distinct().Count();
+    }
+
+    /// <summary>A node whose id is above those of several voters is only a broker, so that all nodes of a growing cluster can share one file.</summary>
+    private static void DropControllerRole(Dictionary<string, string> values)
+    {
+        int[] voters = [.. ListOf("controller.quorum.voters").Select(voter => HostAndPort.ParseVoter(voter)).OfType<(int Id, string, int)>().Select(voter => voter.Id)];
+        bool hasId = int.TryParse(values["node.id"], CultureInfo.InvariantCulture, out int id);
+        if (voters.Length < 2 || !hasId || id <= voters.Max() || !ListOf("process.roles").Contains("broker") || !ListOf("process.roles").Contains("controller"))
+        {
+            return;
+        }
+
+        values["process.roles"] = "broker";
+        string[] names = [.. ListOf("controller.listener.names")];
+        foreach (string setting in ((string[])["listeners", "advertised.listeners"]).Where(values.ContainsKey))
+        {
+            IEnumerable<string> kept = ListOf(setting).Where(entry => !names.Contains(entry.Split("://")[0], StringComparer.OrdinalIgnoreCase));
+            values[setting] = string.Join(',', kept);
+        }
+
+        IEnumerable<string> ListOf(string name) => ConfigText.SplitList(values.GetValueOrDefault(name, ""));
     }
 
     /// <summary>A configured broker may run next to another registry on port 8081, and its operator must choose to open a port.</summary>

@@ -18,6 +18,7 @@ internal sealed partial class SecurityModule
     private readonly BrokerOptions _options;
     private readonly ILogger _logger;
     private readonly CredentialStore _credentials;
+    private readonly HandshakeWatch _handshakes;
     private readonly Dictionary<string, SecuredListener> _listeners = new(StringComparer.Ordinal);
     private Func<MetadataImage> _image = static () => MetadataImage.Empty;
 
@@ -25,6 +26,7 @@ internal sealed partial class SecurityModule
     {
         _options = options;
         _logger = options.Loggers.CreateLogger<SecurityModule>();
+        _handshakes = new HandshakeWatch(options.Time, _logger);
         _credentials = new CredentialStore(() => _image(), options.Config.Tokens, options.Time);
         HashSet<string> served = [.. options.Config.Listeners.Listeners.Concat(options.Config.Listeners.ControllerListeners).Select(listener => listener.Name)];
         foreach ((string name, ListenerSecurityConfig listener) in config.ByListener)
@@ -69,6 +71,9 @@ internal sealed partial class SecurityModule
         }
     }
 
+    /// <summary>The listeners that are not PLAINTEXT, by name.</summary>
+    public IReadOnlyDictionary<string, SecuredListener> Listeners => _listeners;
+
     /// <summary>Creates the module; null if all listeners are PLAINTEXT.</summary>
     /// <exception cref="BrokerStartException">A store or login module cannot be used. No listener opens without its protection.</exception>
     public static SecurityModule? Create(BrokerOptions options) => WithPresentUsers(options.Config, options).Security is { } config ? new SecurityModule(options, config) : null;
@@ -96,7 +101,9 @@ internal sealed partial class SecurityModule
 
     /// <summary>The dialer for a listener of other nodes.</summary>
     public IChannelDialer Secure(IChannelDialer dialer, string listenerName) =>
-        Find(listenerName)?.Secure(dialer, _options.Config.Node.NodeId.ToString(CultureInfo.InvariantCulture)) ?? dialer;
+        Find(listenerName) is { } listener
+            ? _handshakes.Watch(listener.Secure(dialer, _options.Config.Node.NodeId.ToString(CultureInfo.InvariantCulture)))
+            : dialer;
 
     /// <summary>The security of a local listener; null if it is PLAINTEXT.</summary>
     public IListenerSecurity? Of(string listenerName, VersionsAnswer versions) =>

@@ -95,7 +95,8 @@ internal sealed partial class StartProgress(BrokerParts parts, IChannelDialer di
     {
         using var limit = new CancellationTokenSource(DialLimit, parts.Options.Time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellation);
-        DialResult dialled = await dialer.DialAsync(host, port, either.Token);
+        IChannelDialer secured = parts.Security?.Secure(dialer, Config.Quorum.ListenerName) ?? dialer;
+        DialResult dialled = await secured.DialAsync(host, port, either.Token);
         dialled.Channel?.Dispose();
         return dialled.Reason is null ? null : $"{prefix}{host}:{port} ({dialled.Reason})";
     }

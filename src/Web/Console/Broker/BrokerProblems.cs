@@ -1,4 +1,5 @@
 using Compat.Brokers.Views;
+using Compat.Client.Admin;
 using Compat.Replication.Metadata;
 using Compat.Web.Console.Api;
 using Compat.Web.Console.Problems;
@@ -75,7 +76,7 @@ internal static class BrokerProblems
 
     private static Problem DescribeFenced(int id) => new(
         $"Broker {id} is down or does not reach the controller.",
-        $"Start it, and read its log. If it is gone for good, run kafka-cluster unregister --id {id}.",
+        $"Start it, and read its log. If it is gone for good, run {ClusterHealth.RemoveCommand(id)}.",
         "broker")
     {
         Severity = Severity.Outage,

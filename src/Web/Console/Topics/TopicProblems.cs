@@ -1,4 +1,5 @@
 using Compat.Brokers.Clients;
+using Compat.Client.Admin;
 using Compat.Log.Configuration;
 using Compat.Replication.Metadata;
 using Compat.Replication.Recovery;
@@ -13,7 +14,7 @@ namespace Compat.Web.Console.Topics;
 internal sealed class TopicProblems
 {
     private const string KeptTombstones = "Compacted topics keep their tombstones and transaction markers until all replicas are in sync. "
-        + "If a broker is gone for good, move its replicas with kafka-reassign-partitions.";
+        + "If a broker is gone for good, move its replicas with compat cluster remove.";
 
     private readonly Troubles _troubles = new();
 
@@ -61,6 +62,11 @@ internal sealed class TopicProblems
         string has = partitions == 1 ? "has" : "have";
         string are = partitions == 1 ? "is" : "are";
         string remedy = $"Start or check {(first.Absent.Length == 1 ? "broker" : "brokers")} {string.Join(", ", first.Absent)}";
+        if (damage != Damage.Offline && first.Absent.Where(id => !call.Image.Cluster.Brokers.ContainsKey(id)).ToList() is [var gone, ..])
+        {
+            remedy = $"Broker {gone} is not registered. Run {ClusterHealth.RemoveCommand(gone)}";
+        }
+
         string link = Problem.LinkTo("topics", first.Topic) + "?tab=partitions";
         Problem problem = damage switch
         {
