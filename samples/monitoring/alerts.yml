@@ -44,6 +44,14 @@ groups:
         annotations:
           summary: "{{ $value }} partitions of {{ $labels.topic }} reject writes with acks=all."
 
+      # A node that is unregistered and no longer scraped raises only this alert.
+      - alert: KafkaPartitionsUnderReplicated
+        expr: sum by (job) (kafka_server_replicamanager_underreplicatedpartitions) > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value }} partitions lack an in-sync replica. compat cluster health has the remedy."
+
       # Without a controller the metadata does not change, so the partition alerts may stay silent.
       - alert: KafkaNoActiveController
         expr: sum by (job) (kafka_controller_kafkacontroller_activecontrollercount) == 0
@@ -58,3 +66,22 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "Prometheus cannot scrape {{ $labels.instance }}."
+
+      - alert: KafkaDiskAlmostFull
+        expr: kafka_log_logmanager_logdirectory_usable_bytes / kafka_log_logmanager_logdirectory_total_bytes < 0.1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "A log directory of {{ $labels.instance }} has {{ $value | humanizePercentage }} of free space."
+
+      - alert: KafkaCertificateExpires
+        expr: min by (job, instance) (kafka_server_listener_certificate_expiry_timestamp_seconds) - time() < 14 * 86400
+        labels: {severity: warning}
+        annotations:
+          summary: "A certificate of {{ $labels.instance }} expires within 14 days."
+
+      - alert: KafkaLoginsFail
+        expr: sum by (job, listener) (increase(kafka_server_socket_server_metrics_failed_authentication_total[10m])) > 10
+        labels: {severity: warning}
+        annotations:
+          summary: "Logins keep failing on {{ $labels.listener }}. The brokers' logs have the addresses and reasons."

@@ -17,6 +17,8 @@ public sealed class MonitoringSampleTests : IAsyncDisposable
     // These ids fall into the three partitions of the offsets topic, so each node coordinates one group.
     private static readonly string[] Groups = ["a", "b", "c"];
 
+    private static readonly string[] SlowAlerts = ["KafkaDiskAlmostFull", "KafkaCertificateExpires", "KafkaLoginsFail"];
+
     private readonly MonitoredCluster _cluster = new();
     private readonly List<string> _fired = [];
 
@@ -32,7 +34,19 @@ public sealed class MonitoringSampleTests : IAsyncDisposable
         await CheckBacklogAsync(prometheus);
         await CheckOutageAsync(prometheus);
 
-        Assert.Empty(SamplePrometheus.Alerts.Except(_fired));
+        Assert.Empty(SamplePrometheus.Alerts.Except(_fired).Except(SlowAlerts));
+    }
+
+    [Fact]
+    public async Task The_alerts_with_a_slow_cause_fire_for_simulated_series()
+    {
+        Programs.Require("promtool");
+        string file = Path.Combine(Paths.Repository, "samples", "monitoring", "alerts.test.yaml");
+
+        (int exitCode, string output, string error) = (await ChildProcess.RunAsync("promtool", ["test", "rules", file]))!.Value;
+
+        Assert.True(exitCode == 0, output + error);
+        Assert.All(SlowAlerts, alert => Assert.Contains(alert, File.ReadAllText(file), StringComparison.Ordinal));
     }
 
     public ValueTask DisposeAsync() => _cluster.DisposeAsync();
@@ -65,7 +79,10 @@ public sealed class MonitoringSampleTests : IAsyncDisposable
         await prometheus.ExpectAsync("sum(kafka_topic_partition_current_offset{topic='orders'})" + AllUp, 100);
         await prometheus.ExpectAsync("sum(kafka_consumergroup_lag{instance='cluster'})", 3 * 60);
         await prometheus.ExpectAsync("kafka_sharegroup_lag_sum", 90);
-        await prometheus.ExpectAsync("absent(ALERTS)", 1);
+        await prometheus.ExpectAsync("count(kafka_log_logmanager_logdirectory_usable_bytes <= kafka_log_logmanager_logdirectory_total_bytes)", 3);
+
+        // This machine's disk may be almost full.
+        await prometheus.ExpectAsync("absent(ALERTS{alertname!='KafkaDiskAlmostFull'})", 1);
 
         // Each renamed family has a recording rule.
         await prometheus.ExpectAsync("count(count by (__name__) ({__name__=~'node:.*'})) - count(count by (__name__) ({__name__=~'kafka_.*', instance='cluster'}))", 0);
@@ -91,6 +108,7 @@ public sealed class MonitoringSampleTests : IAsyncDisposable
         await ExpectAlertAsync(prometheus, "KafkaNodeDown", $"instance='{stopped}'");
         await ExpectAlertAsync(prometheus, "KafkaPartitionsOffline", "topic='unreplicated'");
         await ExpectAlertAsync(prometheus, "KafkaPartitionsBelowMinIsr", "topic='orders'");
+        await ExpectAlertAsync(prometheus, "KafkaPartitionsUnderReplicated");
         await prometheus.ExpectAsync("kafka_brokers", 2);
         await prometheus.ExpectAsync("kafka_topic_partitions{topic='orders'}", 3);
         await prometheus.ExpectAsync("sum(kafka_consumergroup_lag)", 3 * 2060);
