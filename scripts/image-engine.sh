@@ -10,9 +10,10 @@ if [ $# -lt 2 ]; then
 fi
 action=$1
 store=$(realpath "$2")
-repository=$(realpath "$(dirname "$0")/..")
 shift 2
 readonly programs=$store/programs state=$store/engine gateway=172.17.0.1
+# shellcheck source=scripts/image-build.sh
+source "$(dirname "$0")/image-build.sh"
 
 # The packages are only unpacked, because their installation would start a system-wide engine.
 install_programs() {
@@ -96,21 +97,15 @@ END
     dnsmasq --conf-file=/dev/null --no-resolv --no-hosts --address='/#/' --bind-interfaces --listen-address="$gateway"
 }
 
-# load IMAGE NAME copies an image from buildah to the engine.
-load() {
-    buildah push --quiet "$1" "docker-archive:$state/image.tar:$2"
+load_archive() {
     docker load --quiet --input "$state/image.tar" >/dev/null
     rm "$state/image.tar"
 }
 
-# build NAME OPTION... uses buildah, because Debian's `docker build` has no --build-context.
+# build NAME OPTION...
 build() {
-    buildah bud --quiet --isolation chroot --format docker --pull-never --tag localhost/built "${@:2}" \
-        --build-arg BASE=localhost/system --build-arg MINIMAL_BASE=localhost/base --build-arg BINARY=released \
-        --build-arg BUILDARCH=amd64 --build-arg TARGETARCH=amd64 \
-        --build-context "release=$(dirname "$COMPAT_NATIVE_BINARY")" "$repository" >/dev/null
-    load localhost/built "$1"
-    buildah rmi --force localhost/built >/dev/null
+    build_image "$state/image.tar" "$1" "$COMPAT_NATIVE_BINARY" "${@:2}"
+    load_archive
 }
 
 run_inside() {
@@ -121,7 +116,8 @@ run_inside() {
     isolate
     start_engine
     export CONTAINERS_STORAGE_CONF=$store/storage.conf
-    load localhost/base compat:base
+    buildah push --quiet localhost/base "docker-archive:$state/image.tar:compat:base"
+    load_archive
     build compat:latest
     build compat:minimal --target minimal
     # Some Testcontainers modules read a Confluent version from the tag.
