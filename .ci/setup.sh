@@ -15,6 +15,7 @@ declare -rA debian_packages=(
     [portable]=$clients
     [native]="$linker $clients $sarama chromium-headless-shell g++ librdkafka++1 openssl valgrind"
     [image]="$linker kcat buildah debootstrap dnsmasq-base iproute2 iptables"
+    [kubernetes]="$linker buildah debootstrap iproute2 iptables openssl"
     [packages]="$linker $clients $sarama $java $python python3-pip python3-pytest-xdist
         maven libmaven-compiler-plugin-java libmaven-resources-plugin-java libsurefire-java"
     [platforms]="$linker $clients $java $python python3-pip gcc-aarch64-linux-gnu libc6-dev-arm64-cross qemu-user wine"
@@ -119,8 +120,10 @@ can_run_engine() { [ "$(id -u)" -eq 0 ] && command -v micromamba >/dev/null && u
 
 prepare_image() {
     if ! can_run_engine; then
-        echo 'The tests of the image are skipped: they need root, namespaces and micromamba.'
+        echo 'The tests of the image and the chart are skipped: they need root, namespaces and micromamba.'
         return 0
     fi
-    quietly image nice scripts/image-base.sh "$image_store" && quietly engine nice scripts/image-engine.sh install "$image_store"
+    quietly image nice scripts/image-base.sh "$image_store" || return
+    ! is_selected image || quietly engine nice scripts/image-engine.sh install "$image_store" || return
+    ! is_selected kubernetes || quietly kubernetes nice scripts/kubernetes.sh install "$image_store"
 }

@@ -10,7 +10,7 @@ declare -A runs=()
 counted_logs=()
 # tests/Directory.Build.props ends a project that hangs. The gate also keeps a dump of its threads beside the logs.
 readonly hang_dump=(-p:VSTestBlameHangDumpType=mini --results-directory "$PWD/$output/dumps")
-readonly without_release_files='Needs!=NativeBinary&Needs!=Engine&Needs!=Packages&Needs!=Release'
+readonly without_release_files='Needs!=NativeBinary&Needs!=Engine&Needs!=Kubernetes&Needs!=Packages&Needs!=Release'
 
 # run_tests LOG [ARGUMENTS]. Everything is built already. Building again would disturb the release, and would make the test projects
 # wait for each other.
@@ -50,7 +50,7 @@ start_tests_that_need() {
     local project
     # shellcheck disable=SC2013 # The projects' folders have no spaces.
     for project in $(grep --recursive --files-with-matches --include='*.cs' --fixed-strings "Trait(\"Needs\", \"$1\")" tests | cut -d / -f 2 | sort --unique); do
-        start_tests "test-$project-$1" "tests/$project" --filter "Needs=$1"
+        start_tests "test-$project-$1" "tests/$project" --filter "Needs=$1${without_weekly_tests-}"
     done
 }
 

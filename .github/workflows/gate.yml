@@ -5,7 +5,8 @@ on:
   workflow_call:
     inputs:
       stage: { type: string, required: true }
-      seeds: { type: string, default: all }
+      weekly: { type: boolean, default: false }
+      seeds: { type: string, default: "" }
 
 permissions:
   contents: read
@@ -20,6 +21,8 @@ jobs:
       options: --privileged --cgroupns=host --init --shm-size=1g
     steps:
       - uses: actions/checkout@v6
+        # The weekly tests build the last release.
+        with: { fetch-depth: 0 }
       - uses: actions/setup-dotnet@v5
         with: { global-json-file: global.json }
       - uses: mamba-org/setup-micromamba@v3
@@ -28,13 +31,14 @@ jobs:
         run: git config --system --add safe.directory "$GITHUB_WORKSPACE"
       - name: Check the prerequisites, without which the gate would skip tests
         run: micromamba --version && unshare --net --mount --pid --fork true
-      - run: .ci/run "$GATE_STAGE"
+      - run: .ci/run ${GATE_WEEKLY:+--weekly} "$GATE_STAGE"
         env:
+          GATE_WEEKLY: ${{ inputs.weekly || '' }}
           GATE_STAGE: ${{ inputs.stage }}
           COMPAT_SEEDS: ${{ inputs.seeds }}
       - uses: actions/upload-artifact@v7
         if: failure()
         with:
-          name: logs-${{ inputs.stage }}
+          name: logs-${{ inputs.stage }}${{ inputs.seeds }}
           path: artifacts/ci
           overwrite: true

@@ -30,6 +30,7 @@ jobs:
     uses: ./.github/workflows/gate.yml
     with:
       stage: ${{ matrix.stage }}
+      weekly: true
 
   build:
     strategy:

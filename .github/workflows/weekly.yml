@@ -10,9 +10,19 @@ permissions:
   contents: read
 
 jobs:
-  tests:
+  gate:
+    strategy:
+      fail-fast: false
+      matrix:
+        stage: [build, tests, native, image, kubernetes, packages]
     uses: ./.github/workflows/gate.yml
-    with: { stage: tests, seeds: new }
+    with:
+      stage: ${{ matrix.stage }}
+      weekly: true
+
+  new-seeds:
+    uses: ./.github/workflows/gate.yml
+    with: { stage: tests, weekly: true, seeds: new }
 
   platforms:
     uses: ./.github/workflows/gate.yml

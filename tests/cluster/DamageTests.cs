@@ -33,6 +33,7 @@ public class DamageTests
     }
 
     [Fact]
+    [Trait("Runs", "Weekly")]
     public async Task The_election_of_the_last_leader_without_questions_is_found()
     {
         (int exitCode, string text) = await SimulationTests.RunAsync(

@@ -62,6 +62,7 @@ public class PowerCutTests
     [InlineData("unflushed-transactions", "needed a repair|records are|part of a transaction|has lost its commit", "--flush")]
     [InlineData("unflushed-markers", "needed a repair|records are|part of a transaction|has lost its commit|before read_committed consumers", "--flush")]
     [InlineData("unflushed-deletions", "deleted records are back", "--flush")]
+    [Trait("Runs", "Weekly")]
     public async Task A_removed_flush_or_repair_is_found(string mutant, string failure, params string[] arguments)
     {
         (int exitCode, string text) =

@@ -2,6 +2,7 @@ namespace Compat.Cluster.Tests;
 
 /// <summary>The simulation finds each deliberate mistake. As a separate class, this runs beside <see cref="SimulationTests"/>.</summary>
 [Trait("Needs", "Time")]
+[Trait("Runs", "Weekly")]
 public class SimulationMutantTests
 {
     // Each search starts at a seed that is known to find the mistake, which only saves time.

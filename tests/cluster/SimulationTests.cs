@@ -17,13 +17,21 @@ public partial class SimulationTests
     [Fact]
     public async Task Nothing_is_lost_doubled_or_reordered()
     {
-        int count = FaultScale.Rounds(SeedsPerRound);
-        int[] seeds = TestSeeds.Select(quick: count, all: count, first: 1);
+        int[] seeds = TestSeeds.Select(quick: SeedsPerRound / 2, all: FaultScale.Rounds(SeedsPerRound), first: 1);
 
-        (int exitCode, string text) = await RunAsync(["--kept", "--seed", $"{seeds[0]}", "--seeds", $"{seeds.Length}"]);
+        (int exitCode, string text) = await RunAsync(["--seed", $"{seeds[0]}", "--seeds", $"{seeds.Length}"]);
 
         Assert.True(exitCode == 0, text);
         Assert.Contains($"seed {seeds[^1]}: ok;", text, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    [Trait("Runs", "Weekly")]
+    public async Task The_seeds_that_once_failed_pass()
+    {
+        (int exitCode, string text) = await RunAsync(["--kept"]);
+
+        Assert.True(exitCode == 0, text);
     }
 
     [Fact]

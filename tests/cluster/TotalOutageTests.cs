@@ -59,6 +59,7 @@ public class TotalOutageTests
     }
 
     [Fact]
+    [Trait("Runs", "Weekly")]
     public async Task A_replica_that_wrongly_claims_to_have_flushed_is_found()
     {
         (int exitCode, string text) = await SimulationTests.RunAsync(

@@ -35,6 +35,7 @@ public class ChaosTests(ITestOutputHelper output)
     [InlineData(nameof(ChaosMutant.LeaderAcks), "isolate", nameof(AnomalyKind.LostWrite), nameof(AnomalyKind.Unseen))]
     [InlineData(nameof(ChaosMutant.NoDeduplication), "drop", nameof(AnomalyKind.Duplicate))]
     [Trait("Needs", "Time")]
+    [Trait("Runs", "Weekly")]
     public async Task A_mistake_is_found(string mutant, string kind, params string[] anomalies)
     {
         ChaosOptions options = new()
