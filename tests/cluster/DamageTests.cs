@@ -25,6 +25,7 @@ public class DamageTests
     [InlineData("1", "scenario=damage,harm=Bit,harm-time=UnfetchedSnapshot,own-controller=off")]
     [InlineData("1,2", "scenario=damage,harm=Missing,harm-file=.txnindex,harm-time=Running")]
     [InlineData("1,2,3,4", "scenario=single-damage,harm=Bit,harm-file=.log,harm-topic=__transaction_state,ending=Stop,harm-running=off")]
+    [Trait("Runs", "Weekly")]
     public async Task Rare_damage_gives_no_wrong_answer(string seeds, string choices)
     {
         (int exitCode, string text) = await SimulationTests.RunAsync(["--set", choices, "--seed", seeds]);

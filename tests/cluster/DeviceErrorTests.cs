@@ -56,6 +56,7 @@ public class DeviceErrorTests
     }
 
     [Fact]
+    [Trait("Runs", "Weekly")]
     public async Task The_check_finds_a_device_whose_failure_is_passed_over()
     {
         await using InProcessBroker broker = await InProcessBroker.StartAsync(Settings);

@@ -21,6 +21,7 @@ public class DiskFullTests
     }
 
     [Fact]
+    [Trait("Runs", "Weekly")]
     public async Task The_check_finds_a_device_that_stays_full()
     {
         (bool isWritable, _) = await RunAsync(Mutant.NoRoomAgain, rounds: 1);

@@ -64,6 +64,7 @@ public class ExactlyOnceTests(ITestOutputHelper output)
     }
 
     [Fact]
+    [Trait("Runs", "Weekly")]
     public async Task The_check_finds_offsets_that_are_committed_beside_the_transaction()
     {
         await using ProcessCluster cluster = await ProcessCluster.StartAsync(settings: Settings);

@@ -17,6 +17,7 @@ public class KillTests
     }
 
     [Fact]
+    [Trait("Runs", "Weekly")]
     public async Task The_check_finds_answers_that_left_before_the_write()
     {
         IReadOnlyList<Anomaly> anomalies = await RunAsync(Mutant.AnswerBeforeWrite);

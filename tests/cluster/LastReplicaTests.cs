@@ -22,6 +22,7 @@ public class LastReplicaTests
     public async Task With_eligible_leader_replicas_the_loss_of_the_last_replica_in_sync_loses_nothing() => Assert.Empty(await RunAsync(hasEligibleReplicas: true));
 
     [Fact]
+    [Trait("Runs", "Weekly")]
     public async Task Without_them_the_check_finds_what_an_unclean_election_loses() =>
         Assert.Contains(await RunAsync(hasEligibleReplicas: false), anomaly => anomaly.Kind is AnomalyKind.LostWrite or AnomalyKind.Unseen or AnomalyKind.InconsistentOffsets);
 

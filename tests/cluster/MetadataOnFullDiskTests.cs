@@ -28,6 +28,7 @@ public class MetadataOnFullDiskTests
     }
 
     [Fact]
+    [Trait("Runs", "Weekly")]
     public async Task The_check_finds_a_device_that_stays_full()
     {
         (_, int missing) = await RunAsync(Mutant.NoRoomAgain, [0]);

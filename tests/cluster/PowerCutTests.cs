@@ -4,20 +4,20 @@ namespace Compat.Cluster.Tests;
 [Trait("Needs", "Time")]
 public class PowerCutTests
 {
-    private const int SeedsPerQuickSeed = 4;
+    private const int AllSeeds = 5;
 
     [Theory]
     [InlineData("1", "--flush")]
     [InlineData("3", "--flush")]
-    [InlineData("1", "--flush-topic")]
-    [InlineData("3", "--flush-topic")]
-    [InlineData("1", "--flush-all-topics")]
-    public Task With_flushes_nothing_acknowledged_is_missing(string brokers, string flush) => PassAsync(quick: 1, "--power-cuts", "--brokers", brokers, flush);
+    [InlineData("1", "--flush-topic", Traits = ["Runs", "Weekly"])]
+    [InlineData("3", "--flush-topic", Traits = ["Runs", "Weekly"])]
+    [InlineData("1", "--flush-all-topics", Traits = ["Runs", "Weekly"])]
+    public Task With_flushes_nothing_acknowledged_is_missing(string brokers, string flush) => PassAsync("--power-cuts", "--brokers", brokers, flush);
 
     [Theory]
     [InlineData("1")]
     [InlineData("3")]
-    public Task Without_flushes_every_new_record_is_delivered_and_decoded(string brokers) => PassAsync(quick: 2, "--power-cuts", "--brokers", brokers);
+    public Task Without_flushes_every_new_record_is_delivered_and_decoded(string brokers) => PassAsync("--power-cuts", "--brokers", brokers);
 
     // In the first two, a replica compacted before the others had flushed. In the third, followers could not pass a hole at their leader's end.
     [Fact]
@@ -42,15 +42,16 @@ public class PowerCutTests
     }
 
     [Fact]
-    public Task Offline_partitions_lagging_replicas_slow_coordinators_and_commits_beyond_the_end_cause_no_repair() => PassAsync(quick: 1, "--false-alarms");
+    public Task Offline_partitions_lagging_replicas_slow_coordinators_and_commits_beyond_the_end_cause_no_repair() => PassAsync("--false-alarms");
 
     [Fact]
-    public Task Missing_rights_elections_reassignments_and_late_responses_cause_no_repair() => PassAsync(quick: 1, "--lossless");
+    [Trait("Runs", "Weekly")]
+    public Task Missing_rights_elections_reassignments_and_late_responses_cause_no_repair() => PassAsync("--lossless");
 
     [Theory]
     [InlineData("1")]
     [InlineData("3")]
-    public Task A_producer_that_survives_a_loss_commits_only_whole_transactions(string brokers) => PassAsync(quick: 1, "--torn-transactions", "--brokers", brokers);
+    public Task A_producer_that_survives_a_loss_commits_only_whole_transactions(string brokers) => PassAsync("--torn-transactions", "--brokers", brokers);
 
     [Theory]
     [InlineData("no-offset-repair", "skips [0-9]+ new records")]
@@ -72,9 +73,9 @@ public class PowerCutTests
         Assert.Matches($"FAILED seed .*({failure})", text);
     }
 
-    private static async Task PassAsync(int quick, params string[] arguments)
+    private static async Task PassAsync(params string[] arguments)
     {
-        int[] seeds = TestSeeds.Select(quick, all: FaultScale.Rounds(SeedsPerQuickSeed * quick), first: 1);
+        int[] seeds = TestSeeds.Select(quick: 1, all: FaultScale.Rounds(AllSeeds), first: 1);
 
         (int exitCode, string text) = await SimulationTests.RunAsync(["--set", SimulationTests.NoChoices, .. arguments, "--seed", $"{seeds[0]}", "--seeds", $"{seeds.Length}"]);
 

@@ -22,6 +22,7 @@ public class RestartTests
     }
 
     [Fact]
+    [Trait("Runs", "Weekly")]
     public async Task The_check_finds_producers_that_see_errors()
     {
         // Only a record that is under way when the broker ends is missed.

@@ -35,6 +35,7 @@ public partial class SimulationTests
     }
 
     [Fact]
+    [Trait("Runs", "Weekly")]
     public async Task The_printed_choices_repeat_a_seed_in_another_process()
     {
         (int exitCode, string first) = await RunAsync(["--seed", "37", "--set", "scenario=off,brokers=3,haste=4,num.replica.fetchers=3", "--twice"]);

@@ -64,6 +64,7 @@ public class TopicLifeTests
     }
 
     [Fact]
+    [Trait("Runs", "Weekly")]
     public async Task The_check_finds_files_that_stay()
     {
         await using ProcessCluster cluster = await StartAsync(deleteDelayMs: 3_600_000);
@@ -75,6 +76,7 @@ public class TopicLifeTests
     }
 
     [Fact]
+    [Trait("Runs", "Weekly")]
     public async Task The_check_finds_records_of_a_former_topic()
     {
         await using ProcessCluster cluster = await StartAsync(deleteDelayMs: 500);

@@ -9,6 +9,7 @@ public class AgeingRunTests
     [Theory]
     [InlineData("", "60", 0, "of")]
     [InlineData("--override log.cleaner.enable=false", "1", 1, "EXCEEDS")]
+    [Trait("Runs", "Weekly")]
     public async Task The_run_fails_only_if_the_offsets_keep_their_history(string arguments, string settle, int exitCode, string verdict)
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "The run reads /proc.");

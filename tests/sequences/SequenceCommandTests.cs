@@ -14,6 +14,7 @@ public class SequenceCommandTests
     }
 
     [Fact]
+    [Trait("Runs", "Weekly")]
     public async Task A_new_recording_of_Compat_replays()
     {
         SystemFeatures.RequireSignals();

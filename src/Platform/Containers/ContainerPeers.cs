@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.NetworkInformation;
 using System.Net.Sockets;
+using System.Numerics;
 using System.Text.RegularExpressions;
 
 namespace Compat.Platform.Containers;
@@ -23,9 +24,11 @@ internal static partial class ContainerPeers
 
         try
         {
-            // The peer has completed the handshake, so the route to its address shows where it is. A subnet could overlap with a VPN's.
+            // The peer has completed the handshake, so the route to its address shows where it is. A subnet alone could overlap with a VPN's.
+            // A route alone could lead through a container that is a VPN's gateway.
             IPAddress source = SourceFor(peer);
-            return source.Equals(peer.Address) || AddressesOf(adapter => IsBridge(adapter.Name)).Contains(source);
+            return source.Equals(peer.Address) || UnicastsOf(adapter => IsBridge(adapter.Name))
+                .Any(bridge => bridge.Address.Equals(source) && SharesPrefix(source, peer.Address, bridge.PrefixLength));
         }
         catch (Exception e) when (e is SocketException or NetworkInformationException)
         {
@@ -37,11 +40,19 @@ internal static partial class ContainerPeers
     public static bool IsBridge(string name) => BridgeName().IsMatch(name);
 
     /// <summary>The addresses of some network interfaces.</summary>
-    public static IEnumerable<IPAddress> AddressesOf(Func<NetworkInterface, bool> isWanted) =>
-        from adapter in NetworkInterface.GetAllNetworkInterfaces()
-        where isWanted(adapter)
-        from unicast in adapter.GetIPProperties().UnicastAddresses
-        select unicast.Address;
+    public static IEnumerable<IPAddress> AddressesOf(Func<NetworkInterface, bool> isWanted) => UnicastsOf(isWanted).Select(unicast => unicast.Address);
+
+    /// <summary>Whether two addresses of one family begin with the same bits.</summary>
+    public static bool SharesPrefix(IPAddress first, IPAddress second, int bits) => HostBitsDropped(first, bits) == HostBitsDropped(second, bits);
+
+    private static BigInteger HostBitsDropped(IPAddress address, int prefixBits)
+    {
+        byte[] bytes = address.GetAddressBytes();
+        return new BigInteger(bytes, isUnsigned: true, isBigEndian: true) >> ((bytes.Length * 8) - prefixBits);
+    }
+
+    private static IEnumerable<UnicastIPAddressInformation> UnicastsOf(Func<NetworkInterface, bool> isWanted) =>
+        NetworkInterface.GetAllNetworkInterfaces().Where(isWanted).SelectMany(adapter => adapter.GetIPProperties().UnicastAddresses);
 
     // Connecting a datagram socket only looks up the route. Nothing is sent.
     private static IPAddress SourceFor(IPEndPoint peer)
@@ -51,6 +62,6 @@ internal static partial class ContainerPeers
         return ((IPEndPoint)socket.LocalEndPoint!).Address;
     }
 
-    [GeneratedRegex("^(docker[0-9]+|br-[0-9a-f]{12}|(cni-)?podman[0-9]+)$")]
+    [GeneratedRegex("^(docker[0-9]+|docker_gwbridge|br-[0-9a-f]{12}|(cni-)?podman[0-9]+)$")]
     private static partial Regex BridgeName();
 }

@@ -154,7 +154,7 @@ public static class HostMachine
     public static IReadOnlyCollection<string> FindAllNames()
     {
         string name = Dns.GetHostName();
-        HashSet<string> names = new(StringComparer.OrdinalIgnoreCase) { "localhost", "host.docker.internal", "127.0.0.1", "::1", name };
+        HashSet<string> names = new(StringComparer.OrdinalIgnoreCase) { "localhost", "host.docker.internal", "host.containers.internal", "127.0.0.1", "::1", name };
         if (LimitedLookup.Run(() => Dns.GetHostEntry(name), LimitedLookup.Short) is { } entry)
         {
             names.Add(entry.HostName);

@@ -22,6 +22,9 @@ public sealed class OwnAuthority(SettingFiles files, string directory, TimeProvi
     private const string Name = "Compat on this machine";
     private const string SharedName = "Compat cluster";
 
+    // Stored certificates may lack this name, and those in a read-only directory must still work.
+    private const string PodmanHost = "host.containers.internal";
+
     private static readonly TimeSpan LifeOfAuthority = TimeSpan.FromDays(3650);
 
     // Some systems reject certificates with a longer lifetime.
@@ -77,7 +80,8 @@ public sealed class OwnAuthority(SettingFiles files, string directory, TimeProvi
         }
 
         // New files look complete even if their flush has failed.
-        bool wasUsable = IsComplete(names, RequiredLife);
+        string[] required = [.. names.Where(name => name != PodmanHost)];
+        bool wasUsable = IsComplete(required, RequiredLife);
         try
         {
             // Several brokers may start at once, and they must share one authority.
@@ -88,7 +92,7 @@ public sealed class OwnAuthority(SettingFiles files, string directory, TimeProvi
                 MakeServer(authority, names);
             }
         }
-        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException && wasUsable && IsComplete(names, RequiredLife))
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException && wasUsable && IsComplete(required, RequiredLife))
         {
             // A read-only directory must not prevent a start with valid certificates.
         }

@@ -37,7 +37,7 @@ public sealed class InternalErrorTests
 
         await Eventually.True(() => Volatile.Read(ref thrown) > 0);
         await Eventually.True(async () => (await StatusAsync(broker)).EndsWith("belongs to a fenced broker", StringComparison.Ordinal));
-        await Eventually.True(async () => !cluster.Running[1].Parts.Image.Cluster.IsActive(2) && await StatusAsync(cluster.Running[1]) == "ready");
+        await Eventually.True(async () => !cluster.Running[1].Parts.Image.Cluster.IsActive(2) && (await StatusAsync(cluster.Running[1])).StartsWith("ready, but broker 2 is down", StringComparison.Ordinal));
         RunInEachHeartbeat(broker, () => []);
         await Eventually.True(async () => await StatusAsync(broker) == "ready");
         AssertReported("'broker heartbeat' failed; retrying");

@@ -79,10 +79,7 @@ public sealed class MonitoringSampleTests : IAsyncDisposable
         await prometheus.ExpectAsync("sum(kafka_topic_partition_current_offset{topic='orders'})" + AllUp, 100);
         await prometheus.ExpectAsync("sum(kafka_consumergroup_lag{instance='cluster'})", 3 * 60);
         await prometheus.ExpectAsync("kafka_sharegroup_lag_sum", 90);
-        await prometheus.ExpectAsync("count(kafka_log_logmanager_logdirectory_usable_bytes <= kafka_log_logmanager_logdirectory_total_bytes)", 3);
-
-        // This machine's disk may be almost full.
-        await prometheus.ExpectAsync("absent(ALERTS{alertname!='KafkaDiskAlmostFull'})", 1);
+        await prometheus.ExpectAsync("absent(ALERTS)", 1);
 
         // Each renamed family has a recording rule.
         await prometheus.ExpectAsync("count(count by (__name__) ({__name__=~'node:.*'})) - count(count by (__name__) ({__name__=~'kafka_.*', instance='cluster'}))", 0);

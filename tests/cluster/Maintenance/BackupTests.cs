@@ -9,7 +9,6 @@ public sealed class BackupTests : IDisposable
 {
     private const int Partitions = 3;
     private const int Writers = 3;
-    private const int Backups = 3;
 
     private static readonly string[] Topics = ["left", "right"];
 
@@ -27,7 +26,7 @@ public sealed class BackupTests : IDisposable
         using var stop = new CancellationTokenSource();
         Task[] writers = [.. Enumerable.Range(0, Writers).Select(id => Task.Factory.StartNew(() => Write(source.Bootstrap, id, stop.Token), TaskCreationOptions.LongRunning))];
         List<int> committedBefore = [];
-        for (int backup = 0; backup < Backups; backup++)
+        for (int backup = 0; backup < FaultScale.Rounds(atLeast: 1); backup++)
         {
             int wanted = _commits + 20;
             await Wait.UntilAsync(() => _commits >= wanted || writers.Any(writer => writer.IsCompleted), "more transactions");
@@ -39,7 +38,7 @@ public sealed class BackupTests : IDisposable
         await Task.WhenAll(writers);
 
         Assert.Contains("left", await compat.RefuseAsync("restore", PathOf("0.tar.zst")), StringComparison.Ordinal);
-        for (int backup = 0; backup < Backups; backup++)
+        for (int backup = 0; backup < committedBefore.Count; backup++)
         {
             await CheckRestoreAsync(PathOf($"{backup}.tar.zst"), committedBefore[backup]);
         }

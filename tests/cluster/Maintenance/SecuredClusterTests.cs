@@ -9,7 +9,7 @@ public sealed class SecuredClusterTests : IDisposable
     private const string Secret = "0123456789abcdef0123456789abcdef";
 
     private readonly TemporaryDirectory _directory = new();
-    private readonly HeldPorts _ports = new(6);
+    private readonly HeldPorts _ports = new(9);
     private readonly List<ServerProcess> _nodes = [];
 
     [Fact]
@@ -42,6 +42,12 @@ public sealed class SecuredClusterTests : IDisposable
         await shop.RefuseAsync("topics", "--list");
         Assert.DoesNotContain("shop", await admin.RunAsync("acls", "--list"), StringComparison.Ordinal);
         Assert.DoesNotContain("orders", await admin.RunAsync("topics", "--list"), StringComparison.Ordinal);
+
+        using var http = new HttpClient();
+        string metrics = await http.GetStringAsync(new Uri($"http://127.0.0.1:{_ports[6]}/metrics"));
+        Assert.Matches("""failed_authentication_total\{listener="SASL_SSL"\} [1-9]""", metrics);
+        Assert.Matches("""certificate_expiry_timestamp_seconds\{listener="SASL_SSL"\} [1-9]""", metrics);
+        Assert.Matches("logdirectory_usable_bytes.* [1-9]", metrics);
     }
 
     [Fact]
@@ -76,6 +82,7 @@ public sealed class SecuredClusterTests : IDisposable
             listeners=SASL_SSL://127.0.0.1:{_ports[(2 * id) - 2]},CONTROLLER://127.0.0.1:{_ports[(2 * id) - 1]}
             authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer
             super.users=User:admin
+            metrics.port={_ports[5 + id]}
             """);
         Dictionary<string, string> environment = new()
         {

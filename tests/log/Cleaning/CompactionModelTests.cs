@@ -37,6 +37,7 @@ public class CompactionModelTests
     /// <summary>A seed can miss the fault, so this test has more seeds. It ends at the first that finds it.</summary>
     [Fact]
     [Trait("Needs", "Time")]
+    [Trait("Runs", "Weekly")]
     public void The_model_finds_a_cleaning_that_was_put_in_place_before_it_was_on_the_device()
     {
         Exception failure = Assert.ThrowsAny<Exception>(() => Sample(isLyingDevice: true, quick: 150, all: 150));

@@ -55,7 +55,7 @@ public sealed partial class HelpTests
     private static string[] UnlistedIn(string name) => name switch
     {
         // A health check may repeat the broker's whole command line.
-        BrokerCommands.Status => ["--from", "--dry-run", "--no-flush", "--durable", "--health", "--version"],
+        BrokerCommands.Status => ["--cluster-secret-file", "--certificates", "--from", "--dry-run", "--no-flush", "--durable", "--health", "--version"],
 
         // In these commands, it only makes a closed output pipe an error.
         "run" or "test-server" or "links" or "completion" or "send" or "look" or "redrive" or "save" or "restore" or "schema" =>

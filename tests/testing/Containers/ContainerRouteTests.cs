@@ -52,11 +52,19 @@ public class ContainerRouteTests
     [InlineData("br-0123456789ab", true)]
     [InlineData("podman1", true)]
     [InlineData("cni-podman0", true)]
+    [InlineData("docker_gwbridge", true)]
     [InlineData("br0", false)]
     [InlineData("br-lan", false)]
     [InlineData("eth0", false)]
     public void Only_the_bridges_of_engines_are_trusted(string name, bool isTrusted) =>
         Assert.Equal(isTrusted, ContainerPeers.IsBridge(name));
+
+    [Theory]
+    [InlineData("172.18.255.2", true)]
+    [InlineData("172.19.0.2", false)]
+    [InlineData("10.8.0.5", false)]
+    public void A_peer_behind_a_container_is_not_in_the_subnet_of_its_bridge(string peer, bool isInside) =>
+        Assert.Equal(isInside, ContainerPeers.SharesPrefix(IPAddress.Parse("172.18.0.1"), IPAddress.Parse(peer), bits: 16));
 
     private static EngineMachine Machine(string? docker, string? podman, string? bridge) => new()
     {

@@ -12,6 +12,7 @@ public class FlakeCommandTests
     private readonly StringWriter _output = new();
 
     [Fact]
+    [Trait("Runs", "Weekly")]
     public async Task The_recipes_pass_on_shared_clusters()
     {
         int exitCode = await FlakeCommand.RunAsync(["--rounds", "4", "--quick", "--seed", $"{TestSeeds.One(1)}"], _output, _output);

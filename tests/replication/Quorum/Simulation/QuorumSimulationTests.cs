@@ -61,6 +61,7 @@ public sealed class QuorumSimulationTests(ITestOutputHelper output)
 
     [Fact]
     [Trait("Needs", "Time")]
+    [Trait("Runs", "Weekly")]
     public void A_broken_rule_is_noticed_within_some_seeds()
     {
         QuorumRules[] mutants =
