@@ -11,15 +11,28 @@ public class ConsoleTests
 
     private static readonly string[] Names = [.. Directory.GetFiles(Folder, "*.test.mjs").Select(file => Path.GetFileName(file)).Order(StringComparer.Ordinal)];
 
+    // These take a third of the time, and mostly test appearance, keys and live updates.
+    private static readonly string[] WeeklyNames =
+        [.. ((string[])["look", "record-edit-property", "records-live", "records-look", "search", "shell", "topics"]).Select(name => $"{name}.test.mjs")];
+
     // xunit runs a theory's rows one after the other. The files mostly wait, so the first row starts them all, three at a time.
     private static readonly SemaphoreSlim Browsers = new(3);
-    private static Dictionary<string, Task<(int ExitCode, string Output, string Error)?>>? _runs;
+    private static readonly Dictionary<string, Task<(int ExitCode, string Output, string Error)?>> Runs = [];
 
-    public static TheoryData<string> Files => [.. Names];
+    public static TheoryData<string> Files => [.. Names.Except(WeeklyNames)];
+
+    public static TheoryData<string> WeeklyFiles => [.. WeeklyNames];
 
     [Theory]
     [MemberData(nameof(Files))]
-    public async Task The_console_works_in_a_browser(string file)
+    public Task The_console_works_in_a_browser(string file) => PassAsync(file, Names.Except(WeeklyNames));
+
+    [Theory]
+    [MemberData(nameof(WeeklyFiles))]
+    [Trait("Runs", "Weekly")]
+    public Task The_details_of_the_console_work_in_a_browser(string file) => PassAsync(file, WeeklyNames);
+
+    private static async Task PassAsync(string file, IEnumerable<string> group)
     {
         string binary = BrokerBinary.Require(BrokerBinary.Native)!;
         if (Environment.GetEnvironmentVariable("COMPAT_CHROMIUM") is null && !File.Exists("/usr/bin/chromium-headless-shell") && !File.Exists("/usr/bin/chromium"))
@@ -36,8 +49,12 @@ public class ConsoleTests
         await Installed.RequireAsync(ClientKinds.Kcat);
         await Installed.RequireAsync(ClientKinds.ConfluentPython);
 
-        _runs ??= Names.ToDictionary(name => name, name => RunAsync(name, binary));
-        (int exitCode, string output, string error) = await _runs[file] ?? (1, "", "node cannot be started");
+        foreach (string name in group.Where(name => !Runs.ContainsKey(name)))
+        {
+            Runs[name] = RunAsync(name, binary);
+        }
+
+        (int exitCode, string output, string error) = await Runs[file] ?? (1, "", "node cannot be started");
 
         TestContext.Current.TestOutputHelper!.WriteLine(output + error);
         Assert.True(exitCode == 0, $"node --test {file} ended with exit code {exitCode}");

@@ -25,6 +25,12 @@ internal static class BackupApis
 
     private static async Task<ErrorCode> LoadAsync(LoadBatchesRequest request, PartitionLookup partitions, CancellationToken cancellation)
     {
+        // A restore first tries its right with an empty request. An error would show as this client's problem in the console.
+        if (request.Topic.Length == 0 && request.Batches.IsEmpty)
+        {
+            return ErrorCode.None;
+        }
+
         if (TopicName.IsInternal(request.Topic))
         {
             return ErrorCode.InvalidTopicException;

@@ -120,6 +120,9 @@ public sealed class ClusterRestore(MaintenanceContext context, string name, bool
     {
         var set = new DeclarationSet();
         Dictionary<string, string> inherited = TopicDefaults.Of(state);
+
+        // A single broker had no choice of replicas. With one copy, a cluster would lose those topics with one disk.
+        bool isOfOneBroker = state.Topics.TrueForAll(topic => topic.ReplicationFactor == 1);
         foreach (SavedTopic topic in state.Topics.Where(topic => topics.Contains(topic.Name)))
         {
             Dictionary<string, string> settings = topic.Settings.UnionBy(inherited, setting => setting.Key).ToDictionary();
@@ -129,7 +132,8 @@ public sealed class ClusterRestore(MaintenanceContext context, string name, bool
                     + "Nothing was changed. Load the file with compat --from, which repairs that, and save it again.");
             }
 
-            set.Add(new DeclaredTopic(topic.Name, name) { Partitions = topic.Partitions.Count, Replicas = topic.ReplicationFactor, Configs = settings });
+            int replicas = isOfOneBroker ? DeclaredTopic.Default : topic.ReplicationFactor;
+            set.Add(new DeclaredTopic(topic.Name, name) { Partitions = topic.Partitions.Count, Replicas = replicas, Configs = settings });
         }
 
         state.Acls.ForEach(acl => set.Add(DeclaredAcl.Of(acl, name)));

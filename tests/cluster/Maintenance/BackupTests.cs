@@ -44,6 +44,22 @@ public sealed class BackupTests : IDisposable
         }
     }
 
+    [Fact]
+    public async Task The_state_of_a_single_broker_gets_three_replicas_unless_the_file_is_cut()
+    {
+        string file = Path.Combine(Paths.Repository, "tests", "server", "Released", "b3a03454-state.tar.zst");
+        await File.WriteAllBytesAsync(PathOf("cut.tar.zst"), (await File.ReadAllBytesAsync(file))[..^200]);
+        await using ProcessCluster cluster = await ProcessCluster.StartAsync();
+        var compat = new Commands("-b", cluster.Node(1).Bootstrap);
+        await compat.HealthyAsync(brokers: 3);
+
+        await compat.RefuseAsync("restore", PathOf("cut.tar.zst"));
+        Assert.DoesNotContain("orders", await compat.RunAsync("topics", "--list"), StringComparison.Ordinal);
+        await compat.RunAsync("restore", file);
+
+        Assert.Contains("ReplicationFactor: 3", await compat.RunAsync("topics", "--describe", "--topic", "orders"), StringComparison.Ordinal);
+    }
+
     public void Dispose() => _directory.Dispose();
 
     private static async Task CheckRestoreAsync(string file, int committedBefore)
