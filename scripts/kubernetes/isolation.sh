@@ -26,6 +26,10 @@ enter_control_groups() {
         if [[ $options == *cpuset* ]]; then
             cp "$group"/../cpuset.{cpus,mems} "$group"
         fi
+        # The whole cluster would otherwise get as much processor time as one thread of a build beside it.
+        if [ -e "$group/cpu.shares" ]; then
+            echo 16384 >"$group/cpu.shares"
+        fi
         echo "$BASHPID" >"$group/cgroup.procs"
     done < <(list_hierarchies)
 }

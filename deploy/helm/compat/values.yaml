@@ -56,7 +56,7 @@ persistence:
   changeOwner: false
 
 resources:
-  requests: {cpu: 50m, memory: 128Mi}
+  requests: {cpu: 100m, memory: 128Mi}
   limits: {memory: 256Mi}
 
 # The rate at which replicas move when the cluster grows or shrinks.

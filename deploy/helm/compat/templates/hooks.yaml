@@ -46,4 +46,4 @@ metadata:
 spec:
   {{- include "compat.commandPod" . | nindent 2 }}
   containers:
-    {{- include "compat.command" (list . "health" (list "cluster" "health" "--wait" "30" "--brokers" (toString $replicas))) | nindent 4 }}
+    {{- include "compat.command" (list . "health" (list "cluster" "health" "--wait" "120" "--brokers" (toString $replicas))) | nindent 4 }}
