@@ -82,6 +82,7 @@ public sealed class SecuredClusterTests : IDisposable
             listeners=SASL_SSL://127.0.0.1:{_ports[(2 * id) - 2]},CONTROLLER://127.0.0.1:{_ports[(2 * id) - 1]}
             authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer
             super.users=User:admin
+            metrics.host=127.0.0.1
             metrics.port={_ports[5 + id]}
             """);
         Dictionary<string, string> environment = new()

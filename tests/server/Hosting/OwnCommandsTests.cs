@@ -23,7 +23,7 @@ public sealed class OwnCommandsTests
         ["compat check"] = new("--overide", "--override", "--input a.jsonl --port x -- true", BadPort, ExitCode: 2),
         ["compat save"] = new("--po", "--port", "a.tar --port x", BadPort),
         ["compat restore"] = new("--udno", "--undo", "a.tar --brokers three", BadBrokers),
-        ["compat apply"] = new("--dryrun", "--dry-run", "a.yaml --throttle x", "--throttle must be a size such as 500kB, 20MB or 1GB; got \"x\""),
+        ["compat apply"] = new("--dryrun", "--dry-run", "a.yaml --delete-topic", "--delete-topic needs a value"),
         ["compat test-server"] = new("--max-cluster", "--max-clusters", "--max-clusters 0", "--max-clusters must be a number from 1 to 10000; got \"0\""),
         ["compat send"] = new("--haeder", "--header", "t v --partition x", BadPartition),
         ["compat read"] = new("--folow", "--follow", "t --partition x", BadPartition),
