@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text.RegularExpressions;
 
 namespace Compat.Images.Tests.Containers;
@@ -6,6 +7,9 @@ namespace Compat.Images.Tests.Containers;
 [Trait("Needs", "Engine")]
 public sealed partial class DeploymentTests
 {
+    // Other tests publish 9092, 19092 and 29092 at the same time.
+    private const int PortShift = 12000;
+
     // What systemd does with the unit's settings. A container has no service manager.
     private const string Systemctl = """
         systemctl() {
@@ -22,12 +26,11 @@ public sealed partial class DeploymentTests
     [InlineData("three.yaml", "kafka1", 3)]
     public async Task A_compose_file_serves_the_host_and_other_services_and_keeps_its_records(string name, string service, int brokers)
     {
-        // Other tests publish the usual ports.
         string yaml = await File.ReadAllTextAsync(Path.Combine(Deploy, "compose", name));
-        yaml = HostPort().Replace(yaml, "2$0");
+        yaml = HostPort().Replace(yaml, port => $"{int.Parse(port.Value, CultureInfo.InvariantCulture) + PortShift}");
         await using var file = new ComposeFile();
         await file.UpAsync(yaml);
-        await Engine.AssertRoundTripAsync("localhost:29092");
+        await Engine.AssertRoundTripAsync($"localhost:{9092 + PortShift}");
 
         await file.RunAsync("down");
         await file.UpAsync(yaml);
