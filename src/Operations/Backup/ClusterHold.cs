@@ -7,7 +7,7 @@ using Compat.Wire.Messages;
 
 namespace Compat.Operations.Backup;
 
-/// <summary>A backup's hold on the commits and the compaction of all running brokers. Each step proves that the one before was still in force.</summary>
+/// <summary>A backup's hold on the commits and the compaction of all running brokers. Each step proves that the one before was still active.</summary>
 internal sealed class ClusterHold(MaintenanceContext context)
 {
     private const int CommitsMs = 5_000;
