@@ -6,6 +6,7 @@ using Compat.Brokers.Health;
 using Compat.Brokers.Hosting;
 using Compat.Brokers.Logging;
 using Compat.Brokers.Transport;
+using Compat.Coordination.Connections;
 using Compat.Images;
 using Compat.Images.Containers;
 using Compat.Images.ZooKeeper;
@@ -191,7 +192,7 @@ internal static class BrokerProcess
         IEnumerable<string> directories = temporary is null ? [] : ["log.dirs", "metadata.log.dir"];
         inputs = secure?.Protect(inputs) ?? inputs;
         inputs = inputs with { Overrides = [.. inputs.Overrides, .. directories.Select(name => new ConfigAssignment(name, temporary!, "--ephemeral"))] };
-        inputs = FlushOptions.Apply(inputs, line);
+        inputs = FlushOptions.Apply(inputs, line) with { IsForDevelopment = true };
         inputs = line.Port is { } port ? PortOption.Apply(inputs, port) : inputs;
         IReadOnlyList<BrokerConfig> configs = line.Brokers == 1
             ? [BrokerConfig.Load(inputs)]
@@ -224,6 +225,7 @@ internal static class BrokerProcess
     {
         // One list, so that a fault for all brokers has one count of hits.
         FaultList? faults = configs.Count > 1 && configs[0].Metrics.AllowsFaults ? new FaultList { IsOfCluster = true } : null;
+        var connections = new ProcessConnections();
         return [.. configs.Select(config => new Broker(onMachine(new BrokerOptions
         {
             Config = config,
@@ -245,6 +247,7 @@ internal static class BrokerProcess
             IsLocalClient = container?.FindLocalClients(config),
             MaxOpenFiles = OpenFiles.Limit / configs.Count,
             Faults = faults,
+            Connections = connections,
             ReservedPorts = reserved,
         })))];
     }

@@ -1,6 +1,7 @@
 using Compat.Brokers.Configuration;
 using Compat.Brokers.Fetching;
 using Compat.Client.Admin;
+using Compat.Coordination.Connections;
 using Compat.Platform.Processes;
 using Compat.Replication.Metadata;
 using Compat.Replication.Partitions;
@@ -25,6 +26,8 @@ public sealed partial class TestKafka
 
     /// <summary>It holds from the start of a restore until the groups read again.</summary>
     internal ResetHold ResetHold { get; } = new(HostMachine.RunningTime);
+
+    internal ProcessConnections Connections { get; } = new();
 
     /// <summary>Whether any client has used the brokers or the schema registry.</summary>
     internal bool HasHadClients => _hadTrafficBeforeReset || Traffic.Count > 0 || _registry.IsUsed;

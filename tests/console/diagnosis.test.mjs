@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { openPage, run, startBroker, startCluster, until } from './harness.mjs';
 
-test('a crash loop in three partitions leads to the bad record', async t => {
+test('a crash loop in three partitions shows its candidates as equals', async t => {
     const broker = await startBroker(t, { settings: { 'group.min.session.timeout.ms': 1000, 'num.partitions': 3 } });
     const good = 'good\n'.repeat(7);
     for (const [partition, lines] of [good, `${good}bad\n${good}`, good].entries()) {
@@ -37,11 +37,11 @@ os._exit(1)
 
     const rows = (await records.allInnerTexts()).map(text => text.replace(/\s+/g, ' '));
     assert.deepEqual(rows, [
+        'orders 0@0 Skip the record…',
         'orders 1@7 Skip the record…',
-        'orders 0@0 probably only waits Skip the record…',
-        'orders 2@0 probably only waits Skip the record…',
+        'orders 2@0 Skip the record…',
     ]);
-    await page.getByText(/probably fails on orders 1@7. With automatic commits/).waitFor();
+    await page.getByText(/cannot tell which record it fails on/).waitFor();
 });
 
 test('the page of a blocked group leads to the transaction', async t => {

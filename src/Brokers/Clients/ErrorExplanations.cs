@@ -144,6 +144,11 @@ internal sealed class ErrorExplanations(ClientSources sources, RequestContext re
             "The metadata of the committed offset is too long.", "offset.metadata.max.bytes", Reasons.TooLarge),
         ErrorCode.InvalidRecordState => new(
             "The member no longer holds the record that it acknowledges. Its lock has probably expired.", "share.record.lock.duration.ms"),
+        ErrorCode.UnstableOffsetCommit => new(
+            "An open transaction has offsets of this group, so the consumer waits until it ends. If its producer was killed, "
+            + "a new one with the same transactional.id ends it at once. Otherwise it lasts for transaction.timeout.ms.",
+            "transaction.timeout.ms",
+            Reasons.Retry),
         ErrorCode.NotCoordinator => new("This broker is not the coordinator. The client looks it up again."),
         ErrorCode.CoordinatorNotAvailable => new(
             "The coordinator's partition is being created, has no leader, or has too few replicas in sync. The client retries."),

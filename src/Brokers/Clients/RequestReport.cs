@@ -8,6 +8,9 @@ public sealed class RequestReport(ClientIdentity client) : ClientReport(client)
     /// <summary>The <see cref="Api"/> of a connection that the broker closed outside of a request.</summary>
     public const string Connect = "Connection";
 
+    /// <summary>The <see cref="Api"/> of a transaction that the coordinator aborted after its timeout.</summary>
+    public const string Transaction = "Transaction";
+
     /// <summary>Creates the report that another broker has sent.</summary>
     [JsonConstructor]
     public RequestReport(string clientId, string software, string host, string user)
@@ -21,7 +24,7 @@ public sealed class RequestReport(ClientIdentity client) : ClientReport(client)
     /// <summary>The API's name.</summary>
     public required string Api { get; init; }
 
-    /// <summary>The request's version; -1 for <see cref="Connect"/>.</summary>
+    /// <summary>The request's version; -1 for <see cref="Connect"/> and <see cref="Transaction"/>.</summary>
     public int Version { get; init; }
 
     /// <summary>The topic that it is about. A request that failed for several topics has a report for each.</summary>

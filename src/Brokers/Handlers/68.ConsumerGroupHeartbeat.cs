@@ -14,6 +14,8 @@ namespace Compat.Brokers.Handlers;
 internal sealed class ConsumerGroupHeartbeatHandler(GroupCoordinator groups, GroupProtocolSwitch protocol, UnsupportedFeatures unsupported)
     : ApiHandler<ConsumerGroupHeartbeatRequest, ConsumerGroupHeartbeatResponse>(ConsumerGroupHeartbeatRequest.UpToV1)
 {
+    internal override bool WaitsForOthers => true;
+
     public override ValueTask<ConsumerGroupHeartbeatResponse?> HandleAsync(ConsumerGroupHeartbeatRequest request, RequestContext context)
     {
         if (protocol.DisabledReason is not { } obstacle)

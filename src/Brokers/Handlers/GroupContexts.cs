@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
+using Compat.Brokers.Clients;
 using Compat.Brokers.Requests;
 using Compat.Coordination.Groups.Common;
 
@@ -16,7 +17,8 @@ internal static class GroupContexts
         new(context.ApiVersion, context.ClientId ?? "", "/" + Print(context.Connection.RemoteEndPoint.Address))
         {
             Sight = context.SeesTopic is { } sees ? new TopicVisibility(context.Connection.Principal.ToString(), sees) : null,
-            ConnectionClosed = context.ConnectionClosed,
+            Connection = ConnectionActivity.Of(context),
+            AllowsHeldJoin = context.ClientGets(Departures.HeldJoins),
             AllowsShortInterval = context.ClientGets(Departures.ShortHeartbeats),
         };
 

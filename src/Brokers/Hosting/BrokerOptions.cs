@@ -8,6 +8,7 @@ using Compat.Brokers.Logging;
 using Compat.Brokers.Metrics;
 using Compat.Brokers.Requests;
 using Compat.Brokers.Transport;
+using Compat.Coordination.Connections;
 using Compat.Log.Configuration;
 using Compat.Log.Flushing;
 using Compat.Platform.Files;
@@ -88,6 +89,9 @@ public sealed record BrokerOptions
 
     /// <summary>The brokers' addresses for a client that came through a relaying port. It returns null for other clients.</summary>
     internal NodeAddress? RelayedAddress { get; init; }
+
+    /// <summary>The client connections of the brokers that share this process; null if this broker has it alone.</summary>
+    internal ProcessConnections? Connections { get; init; }
 
     /// <summary>The repairs that run after a loss of records.</summary>
     internal Repairs Repairs { get; init; } = Repairs.All;

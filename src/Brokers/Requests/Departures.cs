@@ -29,4 +29,10 @@ internal enum Departures
     /// and raises its epoch. After INVALID_TXN_STATE it fails for good.
     /// </summary>
     AbortAtMissingPartition = 32,
+
+    /// <summary>
+    /// The first ConsumerGroupHeartbeat waits for a killed member's removal, or briefly for further members of an empty group.
+    /// librdkafka gets no short intervals, so it would learn of its partitions 5 s later.
+    /// </summary>
+    HeldJoins = 64,
 }

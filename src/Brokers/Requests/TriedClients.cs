@@ -18,7 +18,7 @@ internal static class TriedClients
         "apache-kafka-java" => Departures.RefuseUnknownProducer | Departures.ShortHeartbeats | Departures.ShortShareHeartbeats,
         "kgo" or KafkaClient.SoftwareName => Departures.ShortHeartbeats | Departures.ShortShareHeartbeats,
         _ when ClientSoftware.IsLibrdkafka(software, version) =>
-            Departures.ShortShareHeartbeats | Departures.DisconnectAtFormerCoordinator | Departures.ShortFirstWaits | Departures.AbortAtMissingPartition,
+            Departures.ShortShareHeartbeats | Departures.DisconnectAtFormerCoordinator | Departures.ShortFirstWaits | Departures.AbortAtMissingPartition | Departures.HeldJoins,
         _ => Departures.None,
     };
 }

@@ -1,5 +1,4 @@
 using Compat.Coordination.Groups.Common;
-using Compat.Coordination.Groups.Consumer;
 using Compat.Coordination.Groups.Streams;
 using Compat.Coordination.Runtime;
 using Compat.Wire;
@@ -27,21 +26,12 @@ public sealed partial class GroupCoordinator
                 .WaitAsync(PatternWait, _time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
-        bool isWatched = await NoteContactAsync(request.GroupId, request.MemberId, context, isJoin: false).ConfigureAwait(false);
-        ConsumerGroupHeartbeatResponse response = await Runtime.RunAsync(
-            PartitionFor(request.GroupId), GroupShard.ConsumerHeartbeatDecision, new(request, context)).ConfigureAwait(false);
-        if (request.MemberEpoch == 0 && response.ErrorCode == ErrorCode.None)
-        {
-            isWatched = await NoteContactAsync(request.GroupId, request.MemberId, context, isJoin: true).ConfigureAwait(false);
-        }
-
-        if (isWatched && context.AllowsShortInterval)
-        {
-            // Only a heartbeat gives a member the partitions of a removed one.
-            response.HeartbeatIntervalMs = Math.Min(response.HeartbeatIntervalMs, ConsumerGroup.BusyHeartbeatIntervalMs);
-        }
-
-        return response;
+        int partition = PartitionFor(request.GroupId);
+        GroupCall<ConsumerGroupHeartbeatRequest> call = new(request, context);
+        bool isHeld = request.MemberEpoch == 0 && context.AllowsHeldJoin && _environment.Succession?.SeesAllBrokers() == true;
+        return isHeld
+            ? await Runtime.RunAsync(partition, GroupShard.HeldJoinDecision, call).ConfigureAwait(false)
+            : await Runtime.RunAsync(partition, GroupShard.ConsumerHeartbeatDecision, call).ConfigureAwait(false);
     }
 
     /// <summary>ShareGroupHeartbeat.</summary>

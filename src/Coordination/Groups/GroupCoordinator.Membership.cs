@@ -25,15 +25,20 @@ public sealed partial class GroupCoordinator
         ErrorCode error = request.GroupId.Length == 0 ? ErrorCode.InvalidGroupId
             : request.SessionTimeoutMs < config.MinSessionTimeoutMs || request.SessionTimeoutMs > config.MaxSessionTimeoutMs ? ErrorCode.InvalidSessionTimeout
             : ErrorCode.None;
-        await NoteContactAsync(request.GroupId, request.MemberId, context, isJoin: error == ErrorCode.None).ConfigureAwait(false);
+        if (error == ErrorCode.None)
+        {
+            ContactKind kind = request.MemberId.Length == 0 ? ContactKind.Arrival : ContactKind.Rebalance;
+            await NoteContactAsync(request.GroupId, request.MemberId, kind, context).ConfigureAwait(false);
+        }
+
         JoinGroupResponse response = error == ErrorCode.None
             ? await Runtime.RunAsync(
                 PartitionFor(request.GroupId), GroupShard.JoinDecision, new GroupCall<JoinGroupRequest>(request, context)).ConfigureAwait(false)
             : ClassicErrors.Join(request.MemberId, error);
-        if (response.ErrorCode == ErrorCode.None)
+        if (response.ErrorCode is ErrorCode.None or ErrorCode.MemberIdRequired)
         {
             // A new member was unknown before its request.
-            await NoteContactAsync(request.GroupId, response.MemberId, context, isJoin: true).ConfigureAwait(false);
+            await NoteContactAsync(request.GroupId, response.MemberId, ContactKind.Rebalance, context).ConfigureAwait(false);
         }
 
         if (context.ApiVersion < NullableProtocolNameVersion)
@@ -45,14 +50,20 @@ public sealed partial class GroupCoordinator
     }
 
     /// <summary>SyncGroup: completes when the leader has sent the assignment.</summary>
-    public ValueTask<SyncGroupResponse> SyncGroupAsync(SyncGroupRequest request, GroupRequestContext context)
+    public async ValueTask<SyncGroupResponse> SyncGroupAsync(SyncGroupRequest request, GroupRequestContext context)
     {
         ErrorCode error = context.ApiVersion >= MandatoryProtocolVersion && (request.ProtocolType is null || request.ProtocolName is null) ? ErrorCode.InconsistentGroupProtocol
             : request.GroupId.Length == 0 ? ErrorCode.InvalidGroupId
             : ErrorCode.None;
-        return error == ErrorCode.None
-            ? new ValueTask<SyncGroupResponse>(Runtime.RunAsync(PartitionFor(request.GroupId), GroupShard.SyncDecision, request))
-            : new ValueTask<SyncGroupResponse>(request.Refuse(error));
+        if (error != ErrorCode.None)
+        {
+            return request.Refuse(error);
+        }
+
+        SyncGroupResponse response = await Runtime.RunAsync(PartitionFor(request.GroupId), GroupShard.SyncDecision, request).ConfigureAwait(false);
+        ContactKind kind = response.ErrorCode == ErrorCode.None ? ContactKind.Assignment : ContactKind.Rebalance;
+        await NoteContactAsync(request.GroupId, request.MemberId, kind, context).ConfigureAwait(false);
+        return response;
     }
 
     /// <summary>Heartbeat.</summary>
@@ -63,7 +74,7 @@ public sealed partial class GroupCoordinator
             return request.Refuse(ErrorCode.InvalidGroupId);
         }
 
-        await NoteContactAsync(request.GroupId, request.MemberId, context, isJoin: false).ConfigureAwait(false);
+        await NoteContactAsync(request.GroupId, request.MemberId, ContactKind.Heartbeat, context).ConfigureAwait(false);
         return await Runtime.RunAsync(PartitionFor(request.GroupId), GroupShard.HeartbeatDecision, request).ConfigureAwait(false);
     }
 
@@ -90,16 +101,13 @@ public sealed partial class GroupCoordinator
         return response;
     }
 
-    /// <summary>Tells a group which connection a member uses. Returns whether the group is looking for disconnected members.</summary>
-    private async ValueTask<bool> NoteContactAsync(string groupId, string memberId, GroupRequestContext context, bool isJoin)
+    /// <summary>Tells a group which connection a member uses.</summary>
+    private async ValueTask NoteContactAsync(string groupId, string memberId, ContactKind kind, GroupRequestContext context)
     {
-        if (config.DisconnectedMemberTimeoutMs < 0)
+        if (_environment.Succession is not null && context.Connection is { } connection)
         {
-            return false;
+            var contact = new MemberContact(groupId, memberId, kind, connection);
+            await Runtime.RunAsync(PartitionFor(groupId), GroupShard.ContactDecision, contact).ConfigureAwait(false);
         }
-
-        var contact = new MemberContact(groupId, memberId, isJoin, context.ConnectionClosed);
-        ContactReply reply = await Runtime.RunAsync(PartitionFor(groupId), GroupShard.ContactDecision, contact).ConfigureAwait(false);
-        return reply.IsWatching;
     }
 }

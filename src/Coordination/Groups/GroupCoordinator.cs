@@ -1,3 +1,4 @@
+using Compat.Coordination.Connections;
 using Compat.Coordination.Groups.Common;
 using Compat.Coordination.Groups.Offsets;
 using Compat.Coordination.Patterns;
@@ -46,6 +47,21 @@ public sealed partial class GroupCoordinator(
 
     /// <summary>The configuration.</summary>
     public GroupCoordinatorConfig Config => config;
+
+    /// <summary>The client connections of this process, and their clock.</summary>
+    internal (ProcessConnections All, TimeProvider Time) Connections
+    {
+        init
+        {
+            var timeout = TimeSpan.FromMilliseconds(config.DisconnectedMemberTimeoutMs);
+            bool SeesAllBrokers() => Metadata.Image.Cluster.Brokers.Keys.All(value.All.Includes);
+            _environment = _environment with
+            {
+                IsConnected = (groupId, memberId) => value.All.Read(value.Time).IsConnected(groupId, memberId),
+                Succession = timeout < TimeSpan.Zero ? null : new MemberSuccession(timeout, value.All, value.Time, SeesAllBrokers),
+            };
+        }
+    }
 
     /// <summary>The groups and offsets of all loaded partitions that this broker leads.</summary>
     public async ValueTask<GroupCoordinatorSnapshot> SnapshotAsync()

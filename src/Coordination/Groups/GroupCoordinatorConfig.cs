@@ -18,6 +18,9 @@ public sealed record GroupCoordinatorConfig(SettingReader Read = default) : Sett
     /// <summary>The longest wait of a new member's JoinGroup, in milliseconds. A client that is still alive retries.</summary>
     public const int NewMemberJoinTimeoutMs = 5 * 60 * 1000;
 
+    /// <summary>The program's default of group.initial.rebalance.delay.ms. Consumers that start together join within this time.</summary>
+    public const int DevelopmentRebalanceDelayMs = 150;
+
     public IReadOnlyList<string> Protocols { get; init; } = Read.List("group.coordinator.rebalance.protocols", "classic,consumer,streams", ListOf(false, false, "consumer", "classic", "share", "streams"),
         "Enabled group protocols. The feature levels group.version, share.version and streams.version must also allow them.");
 
@@ -55,8 +58,8 @@ public sealed record GroupCoordinatorConfig(SettingReader Read = default) : Sett
         "Time in milliseconds that a new group waits for more members before its first rebalance."));
 
     public int DisconnectedMemberTimeoutMs { get; init; } = Read.Int("group.disconnected.member.timeout.ms", -1, AtLeast(-1),
-        "Time in milliseconds after which a dynamic consumer with a closed connection is removed when another one joins. "
-        + "-1 waits for its session timeout, as Apache Kafka does.");
+        "Time in milliseconds after which a new consumer replaces a dynamic member whose connections have all closed. "
+        + "It applies only while one process runs all brokers. -1 waits for the member's session timeout, as Apache Kafka does.");
 
     public int MaxSize { get; init; } = Read.Int("group.max.size", int.MaxValue, AtLeast(1),
         "Maximum number of members in a group.");

@@ -53,7 +53,14 @@ internal sealed partial class GroupShard
         ApiError error = Find(request.GroupId) is ConsumerGroup ? ApiError.None
             : request.MemberEpoch == 0 ? CreateConsumerGroup(request.GroupId, turn)
             : MissingGroupError(request.GroupId, ConsumerGroup.Type, request.MemberEpoch);
-        return error.IsError ? request.Refuse(error) : ((ConsumerGroup)_groups[request.GroupId]).Heartbeat(call, turn);
+        if (error.IsError)
+        {
+            return request.Refuse(error);
+        }
+
+        ConsumerGroupHeartbeatResponse response = ((ConsumerGroup)_groups[request.GroupId]).Heartbeat(call, turn);
+        NoteHeartbeat(request.GroupId, request.MemberId, request.MemberEpoch, response.HeartbeatIntervalMs, call.Context, turn);
+        return response;
     }
 
     private ShareGroupHeartbeatResponse Heartbeat(GroupCall<ShareGroupHeartbeatRequest> call, Turn turn)
@@ -62,7 +69,14 @@ internal sealed partial class GroupShard
         ApiError error = request.MemberEpoch == 0 ? OpenShareGroup(request.GroupId, mayCreate: true, turn)
             : Find(request.GroupId) is ShareGroup ? ApiError.None
             : MissingGroupError(request.GroupId, ShareGroup.Type, request.MemberEpoch);
-        return error.IsError ? request.Refuse(error) : ((ShareGroup)_groups[request.GroupId]).Heartbeat(call, turn);
+        if (error.IsError)
+        {
+            return request.Refuse(error);
+        }
+
+        ShareGroupHeartbeatResponse response = ((ShareGroup)_groups[request.GroupId]).Heartbeat(call, turn);
+        NoteHeartbeat(request.GroupId, request.MemberId, request.MemberEpoch, response.HeartbeatIntervalMs, call.Context, turn);
+        return response;
     }
 
     private StreamsHeartbeat Heartbeat(GroupCall<StreamsGroupHeartbeatRequest> call, Turn turn)
@@ -76,7 +90,14 @@ internal sealed partial class GroupShard
             null => new ApiError(ErrorCode.GroupIdNotFound, $"Streams group {request.GroupId} not found."),
             _ => NotFound(request.GroupId, StreamsGroup.Type),
         };
-        return error.IsError ? StreamsHeartbeat.Refuse(request, error) : ((StreamsGroup)_groups[request.GroupId]).Heartbeat(call, turn);
+        if (error.IsError)
+        {
+            return StreamsHeartbeat.Refuse(request, error);
+        }
+
+        StreamsHeartbeat heartbeat = ((StreamsGroup)_groups[request.GroupId]).Heartbeat(call, turn);
+        NoteHeartbeat(request.GroupId, request.MemberId, request.MemberEpoch, heartbeat.Response.HeartbeatIntervalMs, call.Context, turn);
+        return heartbeat;
     }
 
     /// <summary>

@@ -36,23 +36,6 @@ internal sealed partial class GroupShard
         static (shard, request, turn) => shard.Leave(request, turn),
         static (request, error) => request.Refuse(error));
 
-    public static readonly Decision<GroupShard, MemberContact, ContactReply> ContactDecision = new(
-        "member-contact",
-        static (shard, contact, turn) => new ContactReply(shard.NoteContact(contact, turn)),
-        static (_, _) => new ContactReply(IsWatching: false));
-
-    private bool NoteContact(MemberContact contact, Turn turn)
-    {
-        if (Find(contact.GroupId) is not { } group)
-        {
-            return false;
-        }
-
-        group.Connections ??= new MemberConnections(group, config.DisconnectedMemberTimeoutMs);
-        group.Connections.Note(contact, turn);
-        return group.Connections.IsWatching;
-    }
-
     private void Join(GroupCall<JoinGroupRequest> call, Reply<JoinGroupResponse> reply, Turn turn)
     {
         string groupId = call.Request.GroupId;

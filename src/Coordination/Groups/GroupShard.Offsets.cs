@@ -67,7 +67,7 @@ internal sealed partial class GroupShard
             return request.Refuse(NoGroup(call.Context.ApiVersion >= GroupIdNotFoundVersion));
         }
 
-        return _offsets.Commit(request, call.LogEnds, turn);
+        return Store(call, turn);
     }
 
     private OffsetCommitResponse CommitInTransaction(GroupCall<OffsetCommitRequest> call, Turn turn)
@@ -83,7 +83,22 @@ internal sealed partial class GroupShard
             error = ErrorCode.IllegalGeneration;
         }
 
-        return error == ErrorCode.None ? _offsets.Commit(request, call.LogEnds, turn) : request.Refuse(error);
+        return error == ErrorCode.None ? Store(call, turn) : request.Refuse(error);
+    }
+
+    private OffsetCommitResponse Store(GroupCall<OffsetCommitRequest> call, Turn turn)
+    {
+        long moves = _offsets.Moves;
+        OffsetCommitResponse response = _offsets.Commit(call.Request, call.LogEnds, turn);
+
+        // An older producer names no member when it commits for one.
+        bool isAnonymous = turn.Producer is not null && call.Request.MemberId.Length == 0;
+        if (_offsets.Moves != moves && !isAnonymous && Find(call.Request.GroupId) is { } group)
+        {
+            group.History.NoteMove(call.Request.MemberId, group.MemberCount, turn.NowMs);
+        }
+
+        return response;
     }
 
     private OffsetFetchResponse.OffsetFetchResponseGroup Fetch(OffsetFetchCall call)

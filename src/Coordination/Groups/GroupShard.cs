@@ -73,6 +73,7 @@ internal sealed partial class GroupShard(GroupCoordinatorConfig config, GroupEnv
             progress.ResumeAfterLoad((Find(groupId) as ShareGroup)?.Epoch ?? 0, turn);
         }
 
+        WatchLoadedMembers(turn);
         turn.Repeat(config.OffsetsRetentionCheckIntervalMs, RemoveExpired);
         if (_offsets.Topics() is { Length: > 0 } topics)
         {
@@ -82,7 +83,8 @@ internal sealed partial class GroupShard(GroupCoordinatorConfig config, GroupEnv
     }
 
     /// <inheritdoc/>
-    public IEnumerable<Reply> Waiting() => _groups.Values.SelectMany(group => group.Waiting());
+    public IEnumerable<Reply> Waiting() =>
+        _groups.Values.SelectMany(group => group.Waiting()).Concat(_watches.Values.SelectMany(watch => watch.Waiting));
 
     private Group? Find(string groupId) => _groups.GetValueOrDefault(groupId);
 

@@ -103,6 +103,9 @@ public sealed partial class TransactionCoordinator(
     public static ErrorCode ToClient(ErrorCode error, bool knowsFenced) =>
         error == ErrorCode.ProducerFenced && !knowsFenced ? ErrorCode.InvalidProducerEpoch : error;
 
+    /// <inheritdoc cref="TransactionShard.ReportTimeout"/>
+    internal Func<string, int, string?>? ReportTimeout { get; init; }
+
     private protected override ICoordinatorShard NewShard() =>
-        new TransactionShard(config, producerIds, markers, Metadata, Logger) { Migration = Migration, Search = Search };
+        new TransactionShard(config, producerIds, markers, Metadata, Logger) { Migration = Migration, Search = Search, ReportTimeout = ReportTimeout };
 }

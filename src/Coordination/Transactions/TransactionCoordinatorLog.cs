@@ -8,6 +8,9 @@ internal static partial class TransactionCoordinatorLog
     [LoggerMessage(LogLevel.Information, "Aborted the transaction of {TransactionalId} (producer id {ProducerId}, partitions: {Partitions}), because it was open for longer than its timeout of {TimeoutMs} ms.")]
     public static partial void TimedOut(ILogger logger, string transactionalId, long producerId, int partitions, int timeoutMs);
 
+    [LoggerMessage(LogLevel.Information, "{Client}, the producer of {TransactionalId}, is still connected, as at a breakpoint. Its next write or commit fails, and its library may say that a newer instance has fenced it. transaction.timeout.ms decides how long it may pause.")]
+    public static partial void TimedOutWhileConnected(ILogger logger, string client, string transactionalId);
+
     [LoggerMessage(LogLevel.Information, "Aborted the transaction of {TransactionalId} (producer id {ProducerId}, partitions: {Partitions}), because another producer began with the same transactional id.")]
     public static partial void TakenOver(ILogger logger, string transactionalId, long producerId, int partitions);
 

@@ -16,6 +16,9 @@ internal sealed partial class TransactionShard
         static (shard, call, reply, turn) => shard.Decide(call.Request.TransactionalId, reply, (entry, later) => shard.End(entry, call, later), turn),
         static (call, error) => call.Request.Refuse(error));
 
+    /// <summary>Takes the id and the timeout of an expired transaction. Returns its producer's name if that is still connected.</summary>
+    public Func<string, int, string?>? ReportTimeout { get; init; }
+
     /// <summary>Marks a transaction whose records a restore has removed. No topic can have this name, so it gets no marker.</summary>
     private static TopicPartition LostPartition => new("(lost in a restore)", 0);
 
@@ -69,13 +72,16 @@ internal sealed partial class TransactionShard
             return;
         }
 
-        if (Abort(entry, turn) == ErrorCode.None)
-        {
-            TransactionCoordinatorLog.TimedOut(logger, entry.TransactionalId, open.ProducerId, open.Partitions.Count, open.TimeoutMs);
-        }
-        else
+        if (Abort(entry, turn) != ErrorCode.None)
         {
             turn.Set(entry, AbortRetryMs);
+            return;
+        }
+
+        TransactionCoordinatorLog.TimedOut(logger, entry.TransactionalId, open.ProducerId, open.Partitions.Count, open.TimeoutMs);
+        if (ReportTimeout?.Invoke(entry.TransactionalId, open.TimeoutMs) is { } client)
+        {
+            TransactionCoordinatorLog.TimedOutWhileConnected(logger, client, entry.TransactionalId);
         }
     }
 

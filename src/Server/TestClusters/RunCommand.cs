@@ -1,3 +1,4 @@
+using Compat.Brokers.Configuration.Sources;
 using Compat.Platform.Processes;
 using Compat.Server.TestClusters.Api;
 using Compat.Testing;
@@ -65,7 +66,11 @@ internal static class RunCommand
     {
         TestKafkaOptions options = ProgramCluster.OptionsOf(arguments.Cluster);
         var settings = new Dictionary<string, string>(options.Settings);
-        settings.TryAdd("group.disconnected.member.timeout.ms", "1000");
+        foreach ((string name, string value, _) in BrokerDefaults.ForDevelopment)
+        {
+            settings.TryAdd(name, value);
+        }
+
         foreach (string name in settings.Keys.Where(name => name is "log.dirs" or "log.dir" or "metadata.log.dir"))
         {
             Notices.Write($"run keeps its data in memory, so it neither reads nor writes {name}. Start compat without run to keep data.");

@@ -36,6 +36,7 @@ internal sealed class BrokerProcess
             ClientTime = options.Time ?? HostMachine.Time,
             GroupTime = new ProcessClock(kafka.Clock, _gate, () => !machine.IsHidden && kafka.Consumers.AwaitsHeartbeat(kafka.Clock.LastJump)),
             Gaps = kafka.Gaps,
+            Connections = kafka.Connections,
             ResetHold = kafka.ResetHold,
             CreateRandom = HostMachine.CreateRandom,
             Loggers = _loggers,

@@ -152,7 +152,7 @@ internal static class ConfigurationDocument
         text.Append("\n## Without any configuration\n\nThese defaults differ from Kafka's, so that an unconfigured broker runs as a single node.\n\n");
         text.Append("| setting | value | reason |\n|---|---|---|\n");
         HostProfile host = new(IsContainer: false, DataDirectory: "{application data of the user}/compat/data");
-        foreach ((string name, string value, string reason) in BrokerDefaults.On(host))
+        foreach ((string name, string value, string reason) in BrokerDefaults.ForDevelopment.UnionBy(BrokerDefaults.On(host), each => each.Name))
         {
             text.Append($"| `{name}` | `{value}` | {reason} |\n");
         }

@@ -15,6 +15,7 @@ internal sealed class FaultyProxy : IAsyncDisposable
     private readonly CancellationTokenSource _stopping = new();
     private readonly ConcurrentBag<Task> _running = [];
     private IPEndPoint? _broker;
+    private TaskCompletionSource _cut = new();
 
     public FaultyProxy()
     {
@@ -32,6 +33,9 @@ internal sealed class FaultyProxy : IAsyncDisposable
 
     /// <summary>Names the broker, which starts after the proxy because it advertises the proxy's port.</summary>
     public void ForwardTo(string bootstrap) => _broker = IPEndPoint.Parse(bootstrap);
+
+    /// <summary>Closes all connections that are open now.</summary>
+    public void CutAll() => Interlocked.Exchange(ref _cut, new TaskCompletionSource()).SetResult();
 
     public async ValueTask DisposeAsync()
     {
@@ -68,7 +72,7 @@ internal sealed class FaultyProxy : IAsyncDisposable
             await broker.ConnectAsync(_broker ?? throw new InvalidOperationException("ForwardTo was not called"), cut.Token);
             ConcurrentDictionary<int, Fate> fates = [];
             Task[] directions = [SendRequestsAsync(client, broker, fates, cut.Token), SendAnswersAsync(broker, client, fates, cut.Token)];
-            await await Task.WhenAny(directions);
+            await await Task.WhenAny([.. directions, _cut.Task]);
             await cut.CancelAsync();
             await Task.WhenAll(directions);
         }

@@ -1,4 +1,5 @@
 using System.Text;
+using Compat.Coordination.Connections;
 using Compat.Coordination.Groups;
 using Compat.Coordination.Groups.Common;
 using Compat.Coordination.Runtime;
@@ -23,7 +24,7 @@ internal sealed class CoordinatorFixture : IDisposable
 
     public static readonly Uuid TopicId = new(1, 1);
 
-    public CoordinatorFixture(GroupCoordinatorConfig? config = null, LogConfig? replicaConfig = null)
+    public CoordinatorFixture(GroupCoordinatorConfig? config = null, LogConfig? replicaConfig = null, ProcessConnections? connections = null)
     {
         Replicas = replicaConfig is null ? null : new TestReplicas(Metadata, Time, replicaConfig);
         Metadata.Set(TopicName.ConsumerOffsets, OffsetsId, Partitions);
@@ -31,6 +32,7 @@ internal sealed class CoordinatorFixture : IDisposable
         Coordinator = new GroupCoordinator(Scenario.AssigningAtOnce(config ?? Scenario.NoDelay), Metadata.Loader, ShareStates, Time, new Random(1), Logger)
         {
             Logs = Replicas?.Cluster,
+            Connections = (connections ?? new ProcessConnections(), Time),
             NotifyShareLeaders = changed => NotifyShareLeaders(changed),
         };
         Logs = [.. Enumerable.Range(0, Partitions).Select(partition => new MemoryLog { Leadership = new Leadership(OffsetsId, partition, 0) })];

@@ -1,4 +1,7 @@
+using Compat.Coordination.Connections;
+using Compat.Coordination.Groups;
 using Compat.Coordination.Groups.Common;
+using Compat.Wire;
 using Compat.Wire.Messages;
 
 namespace Compat.Coordination.Tests.Groups;
@@ -6,102 +9,193 @@ namespace Compat.Coordination.Tests.Groups;
 public sealed class DisconnectedMemberTests : IDisposable
 {
     private const int TimeoutMs = 1000;
+    private const int OverdueMs = 4500;
+    private const int StepMs = 2 * MemberWatch.CheckIntervalMs;
+    private static readonly TopicPartition Held = new("t", 0);
+    private static readonly byte[] Assignment = [0, 0, 0, 0, 0, 1, 0, 1, (byte)'t', 0, 0, 0, 1, 0, 0, 0, 0, 255, 255, 255, 255];
 
-    private readonly CancellationTokenSource _firstConnection = new();
+    private readonly List<Connection> _connections = [];
+    private readonly CoordinatorFixture _fixture;
 
-    private static GroupRequestContext Open => CoordinatorFixture.Context(1) with { AllowsShortInterval = true };
-
-    private GroupRequestContext First => Open with { ConnectionClosed = _firstConnection.Token };
+    public DisconnectedMemberTests()
+    {
+        var connections = new ProcessConnections();
+        connections.Add(1, () => _connections.ConvertAll(each => new ConnectionUse(each, Member: null, each.Fetches ? [Held] : [])));
+        _fixture = new(new GroupCoordinatorConfig { InitialRebalanceDelayMs = 0, DisconnectedMemberTimeoutMs = TimeoutMs }, connections: connections);
+    }
 
     [Theory]
-    [InlineData(TimeoutMs, null, 1)]
-    [InlineData(TimeoutMs, "static", 2)]
-    [InlineData(-1, null, 2)]
-    public async Task A_join_removes_a_disconnected_dynamic_member_only_with_the_setting(int timeoutMs, string? instanceId, int members)
+    [InlineData(null, 1)]
+    [InlineData("static", 2)]
+    public async Task A_successor_replaces_a_killed_dynamic_member(string? instanceId, int members)
     {
-        using CoordinatorFixture fixture = Start(timeoutMs);
-        await fixture.Sync(5, await JoinAsync(fixture, First, instanceId));
-        await _firstConnection.CancelAsync();
-        Assert.Equal(1, await CountMembersAfterAsync(fixture, MemberConnections.CheckIntervalMs));
+        await HoldAsync(Open(), instanceId);
+        Open(fetches: true);
+        CloseAll();
 
-        _ = JoinAsync(fixture, Open);
+        _ = JoinAsync(Open());
 
-        Assert.Equal(members, await CountMembersAfterAsync(fixture, 2 * TimeoutMs));
+        Assert.Equal(2, await CountMembersAfterAsync(TimeoutMs - StepMs));
+        Assert.Equal(members, await CountMembersAfterAsync(2 * StepMs));
     }
 
     [Fact]
-    public async Task A_member_that_is_killed_after_its_successor_has_joined_is_removed()
+    public async Task A_killed_member_stays_while_nobody_joins_and_is_then_replaced_at_once()
     {
-        using CoordinatorFixture fixture = Start(TimeoutMs);
-        await fixture.Sync(5, await JoinAsync(fixture, First));
-        Task<JoinGroupResponse> successor = JoinAsync(fixture, Open);
-        Assert.Equal(2, await CountMembersAfterAsync(fixture, 3 * TimeoutMs));
+        await HoldAsync(Open());
+        await CountMembersAfterAsync(MemberWatch.WatchMs);
+        CloseAll();
+        Assert.Equal(1, await CountMembersAfterAsync(2 * OverdueMs));
 
-        await _firstConnection.CancelAsync();
+        Task<JoinGroupResponse> successor = JoinAsync(Open());
 
-        Assert.Equal(1, await CountMembersAfterAsync(fixture, 2 * TimeoutMs));
+        Assert.Equal(1, await CountMembersAfterAsync(StepMs));
         Assert.Single((await successor).Members);
     }
 
     [Fact]
-    public async Task A_disconnected_member_stays_while_nobody_joins_and_after_it_has_reconnected()
+    public async Task A_successor_that_connected_before_the_kill_waits_until_the_heartbeat_is_overdue()
     {
-        using CoordinatorFixture fixture = Start(TimeoutMs);
-        JoinGroupResponse first = await JoinAsync(fixture, First);
-        await fixture.Sync(5, first);
-        await _firstConnection.CancelAsync();
-        Assert.Equal(1, await CountMembersAfterAsync(fixture, 5 * TimeoutMs));
+        await HoldAsync(Open());
+        _ = JoinAsync(Open());
+        await CountMembersAfterAsync(StepMs);
 
-        _ = JoinAsync(fixture, Open);
-        Assert.Equal(2, await CountMembersAfterAsync(fixture, TimeoutMs / 2));
-        await fixture.Coordinator.HeartbeatAsync(new HeartbeatRequest { GroupId = "g", MemberId = first.MemberId, GenerationId = 1 }, Open);
+        Close(_connections[0]);
 
-        Assert.Equal(2, await CountMembersAfterAsync(fixture, 5 * TimeoutMs));
+        Assert.Equal(2, await CountMembersAfterAsync(OverdueMs - (2 * StepMs)));
+        Assert.Equal(1, await CountMembersAfterAsync(2 * StepMs));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_member_that_still_fetches_or_fetches_again_stays(bool losesFetcher)
+    {
+        await HoldAsync(Open());
+        Connection fetcher = Open(fetches: true);
+        Close(_connections[0]);
+        if (losesFetcher)
+        {
+            Close(fetcher);
+            await CountMembersAfterAsync(StepMs);
+            Open(fetches: true);
+        }
+
+        _ = JoinAsync(Open());
+
+        Assert.Equal(2, await CountMembersAfterAsync(2 * OverdueMs));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Another_reader_with_the_same_client_id_does_not_keep_a_killed_member(bool isRestartedToo)
+    {
+        Connection other = Open(fetches: true);
+        await CountMembersAfterAsync(TimeoutMs);
+        await HoldAsync(Open());
+        Open(fetches: true);
+        _connections.Where(each => isRestartedToo || each != other).ToList().ForEach(Close);
+        if (isRestartedToo)
+        {
+            Open().Assigned = [Held];
+            Open(fetches: true);
+        }
+
+        _ = JoinAsync(Open());
+
+        Assert.Equal(1, await CountMembersAfterAsync(TimeoutMs + StepMs));
     }
 
     [Fact]
-    public async Task A_new_member_of_a_consumer_group_gets_the_partitions_of_a_disconnected_one()
+    public async Task A_client_that_is_killed_after_it_got_its_id_does_not_hold_up_the_group()
     {
-        using CoordinatorFixture fixture = Start(TimeoutMs);
-        await fixture.Coordinator.ConsumerHeartbeatAsync(Heartbeat("old", epoch: 0), First);
-        await _firstConnection.CancelAsync();
-        ConsumerGroupHeartbeatResponse joined = await fixture.Coordinator.ConsumerHeartbeatAsync(Heartbeat("new", epoch: 0), Open);
-        Assert.InRange(joined.HeartbeatIntervalMs, 1, TimeoutMs);
-        Assert.Equal(1, await CountMembersAfterAsync(fixture, 2 * TimeoutMs));
+        await HoldAsync(Open());
+        Assert.Equal(ErrorCode.MemberIdRequired, (await JoinAsync(Open(), version: 9)).ErrorCode);
+        CloseAll();
 
-        ConsumerGroupHeartbeatResponse next = await fixture.Coordinator.ConsumerHeartbeatAsync(Heartbeat("new", joined.MemberEpoch), Open);
+        Task<JoinGroupResponse> successor = JoinAsync(Open());
+        await CountMembersAfterAsync(OverdueMs);
 
-        Assert.Equal([0, 1], Assert.Single(next.Assignment!.TopicPartitions).Partitions);
+        Assert.Single((await successor).Members);
     }
 
     [Fact]
-    public async Task Heartbeats_are_frequent_only_while_a_join_is_recent()
+    public async Task A_member_that_is_killed_while_its_join_waits_is_replaced()
     {
-        using CoordinatorFixture fixture = Start(TimeoutMs);
-        int epoch = (await fixture.Coordinator.ConsumerHeartbeatAsync(Heartbeat("a", epoch: 0), Open)).MemberEpoch;
+        await HoldAsync(Open());
+        _ = JoinAsync(Open());
+        CloseAll();
 
-        await CountMembersAfterAsync(fixture, MemberConnections.WatchMs - TimeoutMs);
-        Assert.InRange((await fixture.Coordinator.ConsumerHeartbeatAsync(Heartbeat("a", epoch), Open)).HeartbeatIntervalMs, 1, TimeoutMs);
+        _ = JoinAsync(Open());
 
-        await CountMembersAfterAsync(fixture, 5 * TimeoutMs);
-        Assert.True((await fixture.Coordinator.ConsumerHeartbeatAsync(Heartbeat("a", epoch), Open)).HeartbeatIntervalMs > TimeoutMs);
+        Assert.Equal(1, await CountMembersAfterAsync(OverdueMs));
     }
 
-    public void Dispose() => _firstConnection.Dispose();
-
-    private static CoordinatorFixture Start(int timeoutMs) => new(Scenario.NoDelay with { DisconnectedMemberTimeoutMs = timeoutMs });
-
-    private static ConsumerGroupHeartbeatRequest Heartbeat(string memberId, int epoch) => new()
+    [Fact]
+    public async Task A_held_join_gets_the_partitions_of_a_killed_member_in_its_response()
     {
-        GroupId = "g",
-        MemberId = memberId,
-        MemberEpoch = epoch,
-        RebalanceTimeoutMs = 60_000,
-        SubscribedTopicNames = ["t"],
-        TopicPartitions = [],
-    };
+        await BeatAsync("old", Open(), isHeld: false);
+        CloseAll();
 
-    private static async Task<JoinGroupResponse> JoinAsync(CoordinatorFixture fixture, GroupRequestContext context, string? instanceId = null)
+        Task<ConsumerGroupHeartbeatResponse> successor = BeatAsync("new", Open(), isHeld: true);
+        await CountMembersAfterAsync(TimeoutMs + StepMs);
+
+        Assert.Equal([0, 1], Assert.Single((await successor).Assignment!.TopicPartitions).Partitions);
+    }
+
+    [Fact]
+    public async Task Members_that_start_together_each_get_a_partition_in_their_first_response()
+    {
+        Task<ConsumerGroupHeartbeatResponse>[] joins = [BeatAsync("a", Open(), isHeld: true), BeatAsync("b", Open(), isHeld: true)];
+
+        await CountMembersAfterAsync(StepMs);
+
+        ConsumerGroupHeartbeatResponse[] responses = await Task.WhenAll(joins);
+        Assert.Equal([0, 1], responses.Select(response => Assert.Single(Assert.Single(response.Assignment!.TopicPartitions).Partitions)).Order());
+    }
+
+    [Fact]
+    public async Task A_share_group_replaces_a_killed_member()
+    {
+        foreach (string member in (string[])["old", "new"])
+        {
+            CloseAll();
+            var request = new ShareGroupHeartbeatRequest { GroupId = "g", MemberId = member, SubscribedTopicNames = ["t"] };
+            await _fixture.Coordinator.ShareHeartbeatAsync(request, ContextOf(Open(), 1));
+        }
+
+        Assert.Equal(1, await CountMembersAfterAsync(TimeoutMs + StepMs));
+    }
+
+    public void Dispose() => _fixture.Dispose();
+
+    private static GroupRequestContext ContextOf(Connection connection, short version) => CoordinatorFixture.Context(version) with { Connection = connection };
+
+    private Connection Open(bool fetches = false)
+    {
+        _connections.Add(new Connection(_fixture.Time.GetTimestamp(), fetches));
+        return _connections[^1];
+    }
+
+    private void Close(Connection connection) => connection.ClosedAt = _fixture.Time.GetTimestamp();
+
+    private void CloseAll() => _connections.ForEach(Close);
+
+    private async Task<ConsumerGroupHeartbeatResponse> BeatAsync(string memberId, Connection connection, bool isHeld)
+    {
+        var request = new ConsumerGroupHeartbeatRequest
+        {
+            GroupId = "g",
+            MemberId = memberId,
+            RebalanceTimeoutMs = 60_000,
+            SubscribedTopicNames = ["t"],
+            TopicPartitions = [],
+        };
+        return await _fixture.Coordinator.ConsumerHeartbeatAsync(request, ContextOf(connection, 1) with { AllowsHeldJoin = isHeld });
+    }
+
+    private async Task<JoinGroupResponse> JoinAsync(Connection connection, string? instanceId = null, short version = 1)
     {
         var request = new JoinGroupRequest
         {
@@ -112,19 +206,44 @@ public sealed class DisconnectedMemberTests : IDisposable
             RebalanceTimeoutMs = 60_000,
             Protocols = [new() { Name = "range", Metadata = Member.Subscription("t") }],
         };
-        return await fixture.Coordinator.JoinGroupAsync(request, context);
+        return await _fixture.Coordinator.JoinGroupAsync(request, ContextOf(connection, version));
     }
 
-    private static async Task<int> CountMembersAfterAsync(CoordinatorFixture fixture, int ms)
+    private async Task HoldAsync(Connection connection, string? instanceId = null)
     {
-        for (int passed = 0; passed < ms; passed += MemberConnections.CheckIntervalMs)
+        JoinGroupResponse joined = await JoinAsync(connection, instanceId);
+        var request = new SyncGroupRequest
         {
-            fixture.Time.Advance(TimeSpan.FromMilliseconds(MemberConnections.CheckIntervalMs));
+            GroupId = "g",
+            MemberId = joined.MemberId,
+            GenerationId = joined.GenerationId,
+            Assignments = [new() { MemberId = joined.MemberId, Assignment = Assignment }],
+        };
+        await _fixture.Coordinator.SyncGroupAsync(request, ContextOf(connection, 1));
+    }
 
-            // The query waits for the turns of the timers.
-            await fixture.Coordinator.SnapshotAsync();
+    private async Task<int> CountMembersAfterAsync(int ms)
+    {
+        for (int passed = 0; passed < ms; passed += MemberWatch.CheckIntervalMs)
+        {
+            // The query waits for the turns before it.
+            await _fixture.Coordinator.SnapshotAsync();
+            _fixture.Time.Advance(TimeSpan.FromMilliseconds(MemberWatch.CheckIntervalMs));
         }
 
-        return Assert.Single((await fixture.Coordinator.SnapshotAsync()).Groups).MemberCount;
+        return (await _fixture.Coordinator.SnapshotAsync()).Groups.Sum(group => group.MemberCount);
+    }
+
+    private sealed class Connection(long openedAt, bool fetches) : IClientConnection
+    {
+        public long OpenedAt => openedAt;
+
+        public bool Fetches => fetches;
+
+        public string Client => "rdkafka";
+
+        public long ClosedAt { get; set; }
+
+        public IReadOnlyCollection<TopicPartition> Assigned { get; set; } = [];
     }
 }

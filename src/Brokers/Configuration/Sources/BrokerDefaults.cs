@@ -1,3 +1,4 @@
+using Compat.Coordination.Groups;
 using Compat.Platform.Processes;
 
 namespace Compat.Brokers.Configuration.Sources;
@@ -27,6 +28,15 @@ public static class BrokerDefaults
 
     private static readonly (string Name, string Value, string Reason)[] MetricsOnLoopback =
         [("metrics.host", "localhost", "the HTTP listener should accept only local connections; in a container, the container's network limits access")];
+
+    /// <summary>The program's further defaults, which replace those of <see cref="On"/>. A test should meet Kafka's rules, so test clusters lack them.</summary>
+    public static IReadOnlyList<(string Name, string Value, string Reason)> ForDevelopment { get; } =
+    [
+        ("group.initial.rebalance.delay.ms", $"{GroupCoordinatorConfig.DevelopmentRebalanceDelayMs}",
+            "consumers that start together should share their first rebalance, and a single one should not wait 3 s; test clusters have 0"),
+        ("group.disconnected.member.timeout.ms", "1000",
+            "a restarted consumer should not wait for the session of its killed predecessor; test clusters have -1"),
+    ];
 
     /// <summary>The differing defaults with their reasons.</summary>
     public static IReadOnlyList<(string Name, string Value, string Reason)> On(HostProfile host) =>

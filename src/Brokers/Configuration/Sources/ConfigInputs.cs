@@ -23,6 +23,9 @@ public sealed record ConfigInputs
     /// <summary>Whether the data belongs to a test or is deleted at exit, so that no flush is the default.</summary>
     public bool IsDataDisposable { get; init; }
 
+    /// <summary>Whether people start and stop its consumers, so that <see cref="BrokerDefaults.ForDevelopment"/> applies.</summary>
+    public bool IsForDevelopment { get; init; }
+
     /// <summary>The number of brokers if one process runs the whole cluster; null if the settings describe one node.</summary>
     internal int? LocalBrokers { get; init; }
 

@@ -40,7 +40,7 @@ internal sealed record StaticSettings(
 
         Dictionary<string, string> values = new(StringComparer.Ordinal);
         HashSet<string> profile = new(StringComparer.Ordinal);
-        foreach ((string name, string value, _) in BrokerDefaults.On(inputs.Host))
+        foreach ((string name, string value, _) in BrokerDefaults.On(inputs.Host).Concat(inputs.IsForDevelopment ? BrokerDefaults.ForDevelopment : []))
         {
             if (!given.ContainsKey(name))
             {

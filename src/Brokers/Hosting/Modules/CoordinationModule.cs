@@ -1,8 +1,10 @@
+using Compat.Brokers.Clients;
 using Compat.Brokers.Cluster;
 using Compat.Brokers.Configuration;
 using Compat.Brokers.Producing;
 using Compat.Client.Peers;
 using Compat.Coordination;
+using Compat.Coordination.Connections;
 using Compat.Coordination.Groups;
 using Compat.Coordination.Logs;
 using Compat.Coordination.Runtime;
@@ -28,6 +30,8 @@ internal sealed class CoordinationModule
 
     // Offset requests must not queue behind questions about transactions, which can wait for their log.
     private readonly BrokerChannels _offsetLogs;
+    private readonly ProcessConnections _connections;
+    private CoordinatedClients? _clients;
 
     public CoordinationModule(
         NodeContext node,
@@ -41,6 +45,7 @@ internal sealed class CoordinationModule
     {
         BrokerOptions options = node.Options;
         BrokerConfig config = node.Config;
+        _connections = options.Connections ?? new ProcessConnections();
         ProducerIds = ProducerIdManager.Of(metadata.Channel, node.NodeId, () => lifecycle.BrokerEpoch);
         var shares = new ShareCoordinatorConfig(config.Read);
         var topics = new AutoTopicOptions
@@ -74,6 +79,7 @@ internal sealed class CoordinationModule
             GroupConfigs.Of)
         {
             NotifyShareLeaders = notifyShareLeaders,
+            Connections = (_connections, node.Time),
             Logs = options.Repairs.HasFlag(Repairs.Offsets) ? new ClusterLogs(node.NodeId, replicas, metadata.Loader, _offsetLogs, node.Time) : null,
         };
         RepairSchedules.Add(new RepairSchedule(Groups.Topic, Groups.RepairOffsetsAsync, node.Time, node.Logger<GroupCoordinator>()));
@@ -92,6 +98,7 @@ internal sealed class CoordinationModule
             node.Logger<TransactionCoordinator>())
         {
             Migration = new CommitMigration(logs, metadata.Quorum.ReplayLog),
+            ReportTimeout = (transactionalId, timeoutMs) => _clients?.ReportTimeout(transactionalId, timeoutMs),
             Search = options.Repairs.HasFlag(Repairs.ProducerEpochs) ? new ProducerSearch(logs) : null,
         };
         var participation = new TransactionParticipation(node.NodeId, Transactions, _participation, config.Brokers.RequestTimeout);
@@ -142,6 +149,13 @@ internal sealed class CoordinationModule
     public TransactionEndings Endings { get; }
 
     public List<RepairSchedule> RepairSchedules { get; } = [];
+
+    /// <summary>Lets the coordinators see this broker's clients, whose read model depends on them.</summary>
+    public void Observe(int nodeId, CoordinatedClients clients)
+    {
+        _clients = clients;
+        _connections.Add(nodeId, clients.ReadUses);
+    }
 
     private static void PruneShareState(PartitionLookup lookup, int partition, long offset)
     {

@@ -28,7 +28,9 @@ internal sealed class ViewModule
         _coordinators = new PeerClient(peers);
         _foreignShares = new ForeignShareOffsets(peers, node.Time);
         var ends = new LogEnds(requests.Lookup, _leaders, BrokerView.LeaderTimeout);
-        Clients = new ConnectedClients(new ClientSources(node.NodeId, requests.Lookup, coordination.Groups, node.Settings, node.Time));
+        var sources = new ClientSources(node.NodeId, requests.Lookup, coordination.Groups, node.Settings, node.Time);
+        Clients = new ConnectedClients(sources);
+        coordination.Observe(node.NodeId, new CoordinatedClients(Clients, sources));
         var local = new LocalSources(
             node.NodeId,
             coordination.Groups,

@@ -9,8 +9,21 @@ namespace Compat.Coordination.Groups.Assigned;
 internal abstract partial class AssignedGroup<TKey, TMember>
 {
     /// <inheritdoc/>
-    public override ShardTimer? FindDynamicSession(string memberId) =>
-        Find(memberId) is { InstanceId: null } member ? member.Session : null;
+    public override IEnumerable<string> MemberIds => _members.Keys;
+
+    /// <inheritdoc/>
+    public override bool HasDynamicMember(string memberId) => Find(memberId) is { InstanceId: null };
+
+    /// <inheritdoc/>
+    public override List<TopicPartition> PartitionsOf(string memberId) => Find(memberId) is { } member ? Flatten(Report(member.Holding.All)) : [];
+
+    /// <inheritdoc/>
+    public override void RemoveDisconnected(string memberId, Turn turn)
+    {
+        TMember member = _members[memberId];
+        NoteDeparture(member, DepartureCauses.Disconnected, turn);
+        Remove([member], turn);
+    }
 
     /// <summary>The member's session timeout.</summary>
     protected abstract int SessionTimeoutMs(TMember member);

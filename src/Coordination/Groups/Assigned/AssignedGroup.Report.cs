@@ -40,8 +40,7 @@ internal abstract partial class AssignedGroup<TKey, TMember>
     /// <summary>Adds a member to the history, before it is removed.</summary>
     protected void NoteDeparture(TMember member, string cause, Turn turn)
     {
-        GroupLog.Departed(Environment.Logger, GroupId, member.MemberId, cause);
-        History.AddDeparture(new()
+        NoteDeparture(Environment, member.IsClassic ? SessionSettings.Classic : SessionSettings.Of(TypeName), new()
         {
             MemberId = member.MemberId,
             ClientId = ReportClient(member).ClientId,
@@ -49,6 +48,7 @@ internal abstract partial class AssignedGroup<TKey, TMember>
             JoinedMs = member.JoinedMs,
             LeftMs = turn.NowMs,
             PollIntervalMs = member.RebalanceTimeoutMs,
+            SessionTimeoutMs = SessionTimeoutMs(member),
             Held = Report(member.Holding.All),
         });
     }

@@ -73,8 +73,7 @@ internal sealed partial class ClassicGroup
             return;
         }
 
-        GroupLog.Departed(_environment.Logger, GroupId, memberId, cause);
-        History.AddDeparture(new()
+        NoteDeparture(_environment, SessionSettings.Classic, new()
         {
             MemberId = memberId,
             ClientId = member.ClientId,
@@ -82,6 +81,7 @@ internal sealed partial class ClassicGroup
             JoinedMs = member.JoinedMs,
             LeftMs = turn.NowMs,
             PollIntervalMs = member.RebalanceTimeoutMs,
+            SessionTimeoutMs = member.SessionTimeoutMs,
             Held = ReportAssignment(member),
         });
     }

@@ -22,8 +22,16 @@ internal sealed partial class ClassicGroup
     }
 
     /// <inheritdoc/>
-    public override ShardTimer? FindDynamicSession(string memberId) =>
-        _members.Find(memberId) is { GroupInstanceId: null } member ? member.Session : null;
+    public override IEnumerable<string> MemberIds => _members.All.Select(member => member.MemberId);
+
+    /// <inheritdoc/>
+    public override bool HasDynamicMember(string memberId) => _members.IsPending(memberId) || _members.Find(memberId) is { GroupInstanceId: null };
+
+    /// <inheritdoc/>
+    public override List<TopicPartition> PartitionsOf(string memberId) => _members.Find(memberId) is { } member ? Flatten(ReportAssignment(member)) : [];
+
+    /// <inheritdoc/>
+    public override void RemoveDisconnected(string memberId, Turn turn) => RemoveLost(memberId, DepartureCauses.Disconnected, turn);
 
     /// <inheritdoc/>
     public override void NoteCommit(string memberId, Turn turn)
@@ -69,8 +77,14 @@ internal sealed partial class ClassicGroup
             return;
         }
 
-        NoteDeparture(memberId, DepartureCauses.Expired, turn);
-        member?.AnswerJoin(ClassicErrors.Join("", ErrorCode.UnknownMemberId), turn);
+        RemoveLost(memberId, DepartureCauses.Expired, turn);
+    }
+
+    private void RemoveLost(string memberId, string cause, Turn turn)
+    {
+        ClassicMember? member = _members.Find(memberId);
+        NoteDeparture(memberId, cause, turn);
+        member?.Dismiss(ErrorCode.UnknownMemberId, turn);
         Remove(memberId, turn);
         if (member is not null && State is ClassicGroupState.Stable or ClassicGroupState.CompletingRebalance)
         {

@@ -18,6 +18,9 @@ public static class DepartureCauses
     /// <summary>Its heartbeats stopped.</summary>
     public const string Expired = "expired";
 
+    /// <summary>Its process ended without leaving, and a new member took its place before its session had expired.</summary>
+    public const string Disconnected = "disconnected";
+
     /// <summary>A new member took over its instance id.</summary>
     public const string Replaced = "replaced";
 

@@ -34,11 +34,17 @@ internal abstract class Group(string groupId)
     /// </summary>
     public abstract long? RetentionStartMs { get; }
 
-    /// <summary>The members' connections; null unless group.disconnected.member.timeout.ms is set.</summary>
-    public MemberConnections? Connections { get; set; }
+    /// <summary>The ids of its members.</summary>
+    public abstract IEnumerable<string> MemberIds { get; }
 
-    /// <summary>The session timer of a member; null for a static or unknown one.</summary>
-    public abstract ShardTimer? FindDynamicSession(string memberId);
+    /// <summary>Whether an id belongs to a member without an instance id, or to a client that is about to become one.</summary>
+    public abstract bool HasDynamicMember(string memberId);
+
+    /// <summary>The partitions that a member reads; none for an unknown one.</summary>
+    public abstract List<TopicPartition> PartitionsOf(string memberId);
+
+    /// <summary>Removes a dynamic member whose process has ended.</summary>
+    public abstract void RemoveDisconnected(string memberId, Turn turn);
 
     /// <summary>Whether members read the topic now, as far as the group knows.</summary>
     public abstract bool IsSubscribedTo(string topic);
@@ -74,4 +80,20 @@ internal abstract class Group(string groupId)
 
     /// <summary>The pending responses.</summary>
     public virtual IEnumerable<Reply> Waiting() => [];
+
+    protected static List<TopicPartition> Flatten(List<ReportGroupsResponse.ReportedPartitions> topics) =>
+        [.. topics.SelectMany(topic => topic.Indexes.Select(index => new TopicPartition(topic.Topic, index)))];
+
+    /// <summary>Logs a departure and adds it to the history, before the member is removed.</summary>
+    protected void NoteDeparture(GroupEnvironment environment, string sessionSetting, ReportGroupsResponse.DepartureReport departure)
+    {
+        GroupLog.Departed(environment.Logger, GroupId, departure.MemberId, departure.Cause);
+        if (departure.Cause == DepartureCauses.Expired && environment.IsConnected(GroupId, departure.MemberId))
+        {
+            string client = departure.ClientId.Length > 0 ? departure.ClientId : departure.MemberId;
+            GroupLog.ExpiredWhileConnected(environment.Logger, GroupId, client, sessionSetting, departure.SessionTimeoutMs);
+        }
+
+        History.AddDeparture(departure);
+    }
 }

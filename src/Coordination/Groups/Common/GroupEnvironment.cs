@@ -18,6 +18,12 @@ internal sealed record GroupEnvironment(GroupCoordinatorMetrics Metrics, Metadat
     /// <summary>Announces resets and deletions of share state. Unless this is set, there are no leaders to notify.</summary>
     public ShareLeaderNotifier NotifyShareLeaders { get; init; } = static _ => Task.FromResult(true);
 
+    /// <summary>The inputs of group.disconnected.member.timeout.ms; null if that is off.</summary>
+    public MemberSuccession? Succession { get; init; }
+
+    /// <summary>Whether a member, given by group id and member id, has an open connection.</summary>
+    public Func<string, string, bool> IsConnected { get; init; } = static (_, _) => false;
+
     /// <summary>The hashes by which groups detect changes of their topics.</summary>
     public TopicHashes TopicHashes { get; } = new();
 }

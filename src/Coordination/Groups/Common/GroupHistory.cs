@@ -3,7 +3,7 @@ using static Compat.Wire.Messages.ReportGroupsResponse;
 namespace Compat.Coordination.Groups.Common;
 
 /// <summary>
-/// A group's recent rebalances and departures, for diagnosis. Heartbeats and commits do not touch it. No decision of the coordinator
+/// A group's recent rebalances and departures, for diagnosis. Heartbeats do not touch it. No decision of the coordinator
 /// depends on it, so it is not logged, and a new coordinator starts without it.
 /// </summary>
 public sealed class GroupHistory
@@ -21,11 +21,32 @@ public sealed class GroupHistory
 
     private readonly List<DepartureReport> _departures = [];
     private readonly List<long> _rebalancesMs = [];
+    private readonly HashSet<string> _progressed = [];
+    private long _resetMs = -1;
 
     internal void AddRebalance(long nowMs) => Append(_rebalancesMs, nowMs);
 
+    /// <summary>Notes a commit that has moved an offset. The member id is empty for an administrator.</summary>
+    internal void NoteMove(string memberId, int memberCount, long nowMs)
+    {
+        if (memberId.Length == 0)
+        {
+            _resetMs = nowMs;
+            return;
+        }
+
+        // A few kinds of removal leave no departure.
+        if (_progressed.Count > memberCount + MaxEvents)
+        {
+            _progressed.Clear();
+        }
+
+        _progressed.Add(memberId);
+    }
+
     internal void AddDeparture(DepartureReport departure)
     {
+        departure.HasProgressed = _progressed.Remove(departure.MemberId);
         departure.MemberId = Clip(departure.MemberId);
         departure.ClientId = Clip(departure.ClientId);
         departure.Held = Limit(departure.Held);
@@ -40,6 +61,7 @@ public sealed class GroupHistory
 
     internal void AddTo(GroupReport report, long nowMs)
     {
+        report.ResetMs = _resetMs;
         report.Departures = _departures.FindAll(departure => IsRecent(departure.LeftMs, nowMs));
         report.RebalancesMs = _rebalancesMs.FindAll(timeMs => IsRecent(timeMs, nowMs));
     }

@@ -1,3 +1,5 @@
+using Compat.Coordination.Connections;
+
 namespace Compat.Coordination.Groups.Common;
 
 /// <summary>The context of a group request.</summary>
@@ -12,8 +14,11 @@ public readonly record struct GroupRequestContext(short ApiVersion, string Clien
     /// <summary>Whether a share group assigns only partitions with initialized state. Apache Kafka's leaders fail a fetch of others.</summary>
     public bool RequiresShareState { get; init; }
 
-    /// <summary>Cancelled when the client's connection closes.</summary>
-    public CancellationToken ConnectionClosed { get; init; }
+    /// <summary>The client's connection; null if the request came over none.</summary>
+    internal IClientConnection? Connection { get; init; }
+
+    /// <summary>Whether the client waits for the response to its first ConsumerGroupHeartbeat for some seconds.</summary>
+    internal bool AllowsHeldJoin { get; init; }
 
     /// <summary>Whether the client works with a shorter heartbeat interval than the configured one.</summary>
     internal bool AllowsShortInterval { get; init; }

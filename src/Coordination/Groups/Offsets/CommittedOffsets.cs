@@ -19,6 +19,9 @@ internal sealed partial class CommittedOffsets(int maxMetadataLength, long reten
     /// <summary>The offsets that are committed and not part of an open transaction.</summary>
     public IEnumerable<(OffsetKey Key, CommittedOffset Offset)> All => _offsets.All;
 
+    /// <summary>The number of commits that have changed a partition's offset.</summary>
+    public long Moves { get; private set; }
+
     /// <summary>Adds a group's offsets to its report.</summary>
     public void AddTo(ReportGroupsResponse.GroupReport report)
     {
@@ -116,6 +119,7 @@ internal sealed partial class CommittedOffsets(int maxMetadataLength, long reten
         string groupId = request.GroupId;
         bool isMember = request.GenerationIdOrMemberEpoch >= 0;
         CommittedOffset? previous = _offsets.Find(new OffsetKey(groupId, topic.Name, partition.PartitionIndex));
+        Moves += previous?.Offset == partition.CommittedOffset ? 0 : 1;
         LogPosition? reached = CommitEvidence.Reached(partition, isMember, logEnd, IsOf(previous, topic.TopicId) ? previous : null);
         var key = new OffsetCommitKey { Group = groupId, Topic = topic.Name, Partition = partition.PartitionIndex };
         var value = new OffsetCommitValue

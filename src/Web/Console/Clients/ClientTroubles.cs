@@ -89,9 +89,10 @@ internal sealed class ClientTroubles(MetadataImage image, List<ConnectionReport>
             return wait.Reason == Reasons.Join ? InRebalance(trouble, wait) : trouble;
         }
 
+        // An expired transaction explains the failures that follow it.
         RequestReport? last = client.Requests
             .Where(request => request.LastAt > now - RecentMs && Lasts(request, client))
-            .MaxBy(request => request.LastAt);
+            .MaxBy(request => (request.Api == RequestReport.Transaction, request.LastAt));
         if (last is { IsFailed: true })
         {
             return new Trouble(last.Reason ?? Reasons.Error, Summarize(last), last.Message ?? "", last.Setting)
@@ -128,6 +129,11 @@ internal sealed class ClientTroubles(MetadataImage image, List<ConnectionReport>
             };
         }
 
+        if (request.Api == RequestReport.Transaction)
+        {
+            return "lost its transaction";
+        }
+
         string times = request.Count > 1 ? $" {Wording.Count(request.Count, "time")}" : "";
         return $"got {request.Error ?? "no response"} on {Describe(request.Api, request.Topic, request.Group)}{times}";
     }
@@ -138,6 +144,11 @@ internal sealed class ClientTroubles(MetadataImage image, List<ConnectionReport>
         if (!request.Client.Software.StartsWith($"{KafkaClient.SoftwareName} ", StringComparison.Ordinal))
         {
             return false;
+        }
+
+        if (Is(request, ErrorCode.UnsupportedVersion) && request.Api == nameof(ApiKey.AskRegistry))
+        {
+            return true;
         }
 
         bool isUnknown = request.Reason == Reasons.UnknownTopic;
@@ -306,9 +317,10 @@ internal sealed class ClientTroubles(MetadataImage image, List<ConnectionReport>
         }
 
         bool needsMembership = IsOfMembership(failed) || (failed.Api == nameof(ApiKey.FindCoordinator) && failed.Group is not null);
-        string[] apis = needsMembership ? [failed.Api, .. MembershipApis] : [failed.Api];
+        string api = failed.Api == RequestReport.Transaction ? nameof(ApiKey.EndTxn) : failed.Api;
+        string[] apis = needsMembership ? [api, .. MembershipApis] : [api];
         return client.Connections.Exists(connection => (failed.Group is null || (connection.Group ?? failed.Group) == failed.Group)
-            && Array.Exists(apis, api => connection.SucceededAt?.GetValueOrDefault(api) > failed.LastAt));
+            && Array.Exists(apis, each => connection.SucceededAt?.GetValueOrDefault(each) > failed.LastAt));
     }
 
     /// <summary>A client whose login has succeeded has a user, so it is another client than before.</summary>

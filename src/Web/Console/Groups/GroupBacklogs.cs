@@ -94,10 +94,6 @@ internal sealed class GroupBacklogs
     /// <summary>Whether the lag after an offset is known and current. The end of a replica without a leader may be outdated.</summary>
     public bool IsCurrent(OffsetReport stored) => After(stored) is not null && !Leaderless.Contains(stored);
 
-    /// <summary>When the record after an offset was written. It is known only if the group may be in a crash loop.</summary>
-    public long? NextWrittenMs(OffsetReport? stored) =>
-        stored is not null && Dated.GetValueOrDefault(stored) is { ArrivedMs: >= 0 } backlog ? backlog.ArrivedMs : null;
-
     /// <summary>A partition's start and end. Its first record is known only if a group may be in a crash loop there.</summary>
     public Backlog? Of(TopicPartition partition) => _partitions.GetValueOrDefault(partition);
 

@@ -85,7 +85,8 @@ internal sealed class GroupDiagnosis(GroupEntry entry, GroupFindings findings, T
         Problem problem = findings.Create(
             "blocked",
             $"{NamesOf(blocked)} {verb} blocked for {left} by {lost.Name}, which is {lost.Status.ToString().ToLowerInvariant()}.",
-            "Wait for its session to expire. Close consumers before their process ends, or lower the session timeout.");
+            "Wait for its session to expire, or start a new member if this broker replaces disconnected ones (group.disconnected.member.timeout.ms). "
+            + "Close consumers before their process ends.");
         if (lost.Status == MemberStatus.Away)
         {
             const string Remedy = "Start it again with the same group.instance.id, or wait for its session to expire.";
@@ -180,6 +181,11 @@ internal sealed class GroupDiagnosis(GroupEntry entry, GroupFindings findings, T
         {
             const string Remedy = "Start a consumer, or delete the group if it is no longer used.";
             return findings.Create("growing-lag", $"{Growing}, and it has no members.", Remedy);
+        }
+
+        if (Group.Report.Departures.Count(departure => Group.NowMs - departure.LeftMs < ClientTroubles.RecentMs) > 1)
+        {
+            return findings.Create("growing-lag", $"{Growing}, and its consumers keep stopping.", "Read their log.");
         }
 
         // The rates cover all topics, so they are only for callers who may see them all.

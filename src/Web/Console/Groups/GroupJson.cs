@@ -83,7 +83,7 @@ internal sealed record GroupReply
     /// <summary>The most important finding in the group's history, or else the transaction that blocks it.</summary>
     public required Problem? Problem { get; init; }
 
-    /// <summary>The records that the group does not get past, one for each partition, the most suspect first.</summary>
+    /// <summary>The records that the group does not get past, one for each partition, in the order of their names.</summary>
     public required IReadOnlyList<StuckRecord> StuckAt { get; init; }
 
     /// <summary>The members that are gone, the newest first.</summary>
@@ -119,8 +119,8 @@ internal sealed record GroupReply
     public required IReadOnlyList<long[]> History { get; init; }
 }
 
-/// <summary>A record that the group does not get past. It only waits if the consumer probably fails in another partition.</summary>
-internal sealed record StuckRecord(string Topic, int Partition, long Offset, bool OnlyWaits, ProblemAction? Action);
+/// <summary>A record that the group does not get past.</summary>
+internal sealed record StuckRecord(string Topic, int Partition, long Offset, ProblemAction? Action);
 
 internal sealed record FormerMember(string ClientId, string Cause, long? Joined, long Left);
 

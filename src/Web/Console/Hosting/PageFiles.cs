@@ -52,7 +52,8 @@ internal sealed class PageFiles
 
         // Any other path may be a proxy's prefix. The page adds a missing last slash itself. A probe or a registry client must not get status 200.
         bool isPage = path.Length == 0 || target.EndsWithSlash || request.Headers.Accept.ToString().Contains("text/html", StringComparison.Ordinal) || !path[^1].Contains('.');
-        bool isOtherService = path is ["api" or "metrics" or "health" or "faults" or "groups" or "subjects" or "schemas" or "config" or "v1", ..];
+        bool isOtherService = path is ["api" or "metrics" or "health" or "faults" or "groups" or "subjects" or "schemas"
+            or "config" or "v1" or "v3" or "topics" or "brokers" or "consumers", ..];
         if (isOtherService)
         {
             noteMisdirected();

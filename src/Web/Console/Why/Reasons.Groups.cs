@@ -40,7 +40,7 @@ internal static partial class Reasons
         string stuckAt = isBehind ? $"offset {loop.Offset} in front of it" : "it";
         return new("crash-loop", $"The group does not get past {stuckAt}: {findings.DescribeAttempts(loop)} without committing it.")
         {
-            Remedy = $"{findings.ExplainCause(loop)} Read the consumer's log. Fix the consumer, or skip the record on the group's page.",
+            Remedy = $"{GroupFindings.ExplainCause(loop)} Read the consumer's log. Fix the consumer, or skip the record on the group's page.",
             BehindOffset = isBehind ? loop.Offset : -1,
         };
     }

@@ -23,10 +23,13 @@ internal sealed record CrashLoop(TopicPartition Partition, long Offset, List<Dep
     /// <summary>Whether every member closed in order, as a job does that has finished.</summary>
     public bool EndsCleanly => Attempts.TrueForAll(run => run.Cause is DepartureCauses.Left or DepartureCauses.Closed);
 
-    /// <summary>Whether the evidence points to this loop as the cause. That holds for at most one loop of a group.</summary>
-    public bool IsLikelyCause { get; private init; }
+    /// <summary>
+    /// Whether its record is the only one that the members can have failed on. Commits prove nothing more: a consumer takes its partitions
+    /// in any order, and may handle further records before it commits.
+    /// </summary>
+    public bool IsProven { get; private init; }
 
-    /// <summary>The loops in the topics that the caller may see, the most suspect first. Further attempts keep the order.</summary>
+    /// <summary>The loops in the topics that the caller may see, in the order of their names.</summary>
     public static List<CrashLoop> FindAll(GroupEvidence evidence)
     {
         // A share group has no commit times, and gives a record up by itself.
@@ -50,42 +53,34 @@ internal sealed record CrashLoop(TopicPartition Partition, long Offset, List<Dep
             .Select(partition => Find(evidence, partition, holders[partition]))
             .OfType<CrashLoop>()
             .ToList();
-        CrashLoop? cause = loops.Count > 1 ? FindInterrupted(evidence, loops) : loops.FirstOrDefault();
+        if (loops is [var only])
+        {
+            return [only with { IsProven = HasOneWaitingRecord(evidence, only) }];
+        }
+
         return loops
-            .Select(loop => loop with { IsLikelyCause = loop == cause })
-            .OrderByDescending(loop => loop.IsLikelyCause)
-            .ThenByDescending(loop => loop.HasCommit)
-            .ThenBy(loop => evidence.Backlogs.NextWrittenMs(evidence.OffsetOf(loop.Partition)) ?? long.MaxValue)
-            .ThenBy(loop => loop.Partition.Topic, StringComparer.Ordinal)
+            .OrderBy(loop => loop.Partition.Topic, StringComparer.Ordinal)
             .ThenBy(loop => loop.Partition.Partition)
             .ToList();
     }
 
-    /// <summary>
-    /// A consumer that fails in one partition also leaves the others waiting. It was at work where it committed last before its first
-    /// failure, although the next record was already there. Null if there is no such partition, or if one commit covered several.
-    /// </summary>
-    private static CrashLoop? FindInterrupted(GroupEvidence evidence, List<CrashLoop> loops)
+    private static bool HasOneWaitingRecord(GroupEvidence evidence, CrashLoop loop)
     {
-        long firstFailureMs = loops.Min(loop => loop.Attempts[0].LeftMs);
-        List<OffsetReport> interrupted = loops
-            .Select(loop => evidence.OffsetOf(loop.Partition))
-            .OfType<OffsetReport>()
-            .Where(stored => stored.MovedMs <= firstFailureMs && evidence.Backlogs.NextWrittenMs(stored) <= stored.MovedMs)
-            .ToList();
-        OffsetReport? last = interrupted.MaxBy(stored => stored.MovedMs);
-        if (last is null || interrupted.Count(stored => stored.MovedMs == last.MovedMs) > 1)
-        {
-            return null;
-        }
+        List<TopicPartition> held = [.. loop.Attempts.SelectMany(run => GroupEvidence.Flatten(run.Held)).Distinct()];
+        bool isComplete = held.Count < GroupHistory.MaxPartitions && held.TrueForAll(partition => evidence.Group.Includes(partition.Topic));
 
-        return loops.Find(loop => evidence.OffsetOf(loop.Partition) == last);
+        // A run that has committed another record may have failed on its way there.
+        return isComplete && !loop.Attempts[^1].HasProgressed
+            && held.TrueForAll(partition => BacklogOf(evidence, partition)?.Records == (partition == loop.Partition ? 1 : 0));
     }
+
+    private static Backlog? BacklogOf(GroupEvidence evidence, TopicPartition partition) =>
+        evidence.OffsetOf(partition) is { } stored ? evidence.Backlogs.After(stored) : evidence.Backlogs.Of(partition);
 
     private static CrashLoop? Find(GroupEvidence evidence, TopicPartition partition, List<DepartureReport> holders)
     {
         OffsetReport? stored = evidence.OffsetOf(partition);
-        Backlog? backlog = stored is null ? evidence.Backlogs.Of(partition) : evidence.Backlogs.After(stored);
+        Backlog? backlog = BacklogOf(evidence, partition);
         if (holders.Count < MinAttempts || backlog is not { Next: >= 0 })
         {
             return null;
@@ -106,8 +101,11 @@ internal sealed record CrashLoop(TopicPartition Partition, long Offset, List<Dep
         }
 
         bool wasReached = stored?.MovedMs >= holders[0].JoinedMs;
-        int telling = attempts.Count(run => !MayHaveEndedElsewhere(evidence, run, wasReached));
-        if ((attempts.Count < MinAttemptsWithProgress && telling < MinAttempts) || IsResetAfter(evidence, attempts[^1]))
+        int telling = attempts.Count(run => !MayHaveEndedElsewhere(run, wasReached));
+
+        // The partitions that only waited must not take the blame after a skip or a reset.
+        bool isReset = evidence.Report.ResetMs >= attempts[^1].LeftMs;
+        if ((attempts.Count < MinAttemptsWithProgress && telling < MinAttempts) || isReset)
         {
             return null;
         }
@@ -117,15 +115,9 @@ internal sealed record CrashLoop(TopicPartition Partition, long Offset, List<Dep
     }
 
     /// <summary>A run that commits other partitions may close before it reaches this one, or fail before any run has reached it.</summary>
-    private static bool MayHaveEndedElsewhere(GroupEvidence evidence, DepartureReport run, bool wasReached)
+    private static bool MayHaveEndedElsewhere(DepartureReport run, bool wasReached)
     {
         bool hasClosed = run.Cause is DepartureCauses.Left or DepartureCauses.Closed;
-        return (hasClosed || !wasReached) && evidence.LastMoved(run.Held)?.MovedMs > run.JoinedMs;
+        return (hasClosed || !wasReached) && run.HasProgressed;
     }
-
-    /// <summary>Whether a skip or a reset has followed a run. The partitions that only waited must not take the blame after that.</summary>
-    private static bool IsResetAfter(GroupEvidence evidence, DepartureReport run) =>
-        evidence.LastMoved(run.Held) is { } last
-        && last.MovedMs > run.LeftMs
-        && evidence.Report.Members.TrueForAll(member => member.JoinedMs > last.MovedMs);
 }

@@ -11,7 +11,7 @@ namespace Compat.Web.Console.Groups;
 internal sealed class GroupFindings
 {
     private const int MaxHangingPartitions = 10;
-    private const string MayBeLater = "With automatic commits or batches, the bad record may be a later one.";
+
 
     private readonly GroupEvidence _evidence;
     private readonly Func<string, bool> _maySkipIn;
@@ -97,7 +97,12 @@ internal sealed class GroupFindings
             return DescribePartition(stalled);
         }
 
-        return Stalls.MaxBy(stall => stall.HasCommit) is { } first ? Describe(first) : null;
+        if (Stalls.MaxBy(stall => stall.HasCommit) is { } first)
+        {
+            return Describe(first);
+        }
+
+        return DevelopmentHints.FindExpiredSession(this) ?? DevelopmentHints.FindMissingClose(this);
     }
 
     /// <summary>The records that the group does not get past.</summary>
@@ -113,18 +118,9 @@ internal sealed class GroupFindings
     }
 
     /// <summary>What the broker can tell of the record that the consumer fails on, seen from one of the <see cref="CrashLoops"/>.</summary>
-    public string ExplainCause(CrashLoop loop)
-    {
-        if (loop.IsLikelyCause)
-        {
-            return $"It probably fails on {Words.Place(loop.Partition, loop.Offset)}. {MayBeLater}";
-        }
-
-        CrashLoop first = CrashLoops[0];
-        return first.IsLikelyCause
-            ? $"It probably fails on {Words.Place(first.Partition, first.Offset)} before it reaches this partition."
-            : $"The broker cannot tell in which partition it fails. {MayBeLater}";
-    }
+    public static string ExplainCause(CrashLoop loop) => loop.IsProven
+        ? $"{Words.Place(loop.Partition, loop.Offset)} is the only record that waits for it."
+        : "The broker cannot tell which record it fails on. That may be any uncommitted record, also a later one or one of another partition.";
 
     /// <summary>The sentence and the remedy for one of the <see cref="StalledPartitions"/>.</summary>
     public (string Message, string Remedy) Explain(Stall stall)
@@ -147,14 +143,10 @@ internal sealed class GroupFindings
         .ThenBy(stall => stall.Partition.Topic, StringComparer.Ordinal)
         .ThenBy(stall => stall.Partition.Partition);
 
-    private StuckRecord ToStuckRecord(CrashLoop loop)
-    {
-        bool onlyWaits = CrashLoops[0].IsLikelyCause && !loop.IsLikelyCause;
-        return new StuckRecord(loop.Partition.Topic, loop.Partition.Partition, loop.Offset, onlyWaits, SkipOf(loop));
-    }
+    private StuckRecord ToStuckRecord(CrashLoop loop) => new(loop.Partition.Topic, loop.Partition.Partition, loop.Offset, SkipOf(loop));
 
     private StuckRecord ToStuckRecord(Stall stall) =>
-        new(stall.Partition.Topic, stall.Partition.Partition, stall.Offset, OnlyWaits: false, SkipOf(stall));
+        new(stall.Partition.Topic, stall.Partition.Partition, stall.Offset,  SkipOf(stall));
 
     private ProblemAction? SkipOf(CrashLoop loop) => SkipOf(loop.Partition, loop.Offset);
 
@@ -176,7 +168,7 @@ internal sealed class GroupFindings
     public string DescribeAttempts(CrashLoop loop) =>
         $"{NameOf(loop.Attempts[^1])} stopped {Times(loop.Attempts.Count)} in the last {Since(loop.Attempts[0].JoinedMs)}";
 
-    private static string NameOf(DepartureReport departure) => departure.ClientId is "" ? "a consumer" : departure.ClientId;
+    public static string NameOf(DepartureReport departure) => departure.ClientId is "" ? "a consumer" : departure.ClientId;
 
     private string Times(int count)
     {
@@ -192,15 +184,10 @@ internal sealed class GroupFindings
 
     private Problem Describe(CrashLoop loop)
     {
-        List<CrashLoop> suspects = loop.IsLikelyCause ? [loop] : CrashLoops;
-        List<LinkedName> records = suspects.ConvertAll(each => NameRecord(each.Partition, each.Offset));
+        List<LinkedName> records = CrashLoops.ConvertAll(each => NameRecord(each.Partition, each.Offset));
         string message = $"{DescribeAttempts(loop)} without committing {Words.List(records.ConvertAll(record => record.Text))}.";
-        if (CrashLoops.Count > suspects.Count)
-        {
-            message += $" Records also wait in {Wording.Count(CrashLoops.Count - suspects.Count, "other partition")}.";
-        }
 
-        string remedy = $"{ExplainCause(loop)} Read the consumer's log, then fix the consumer or skip the record.";
+        string remedy = $"{ExplainCause(loop)} Read the consumer's log, then fix the consumer or skip the record that it names.";
         bool commits = CrashLoops.Exists(each => each.HasCommit);
         if (!commits)
         {
@@ -211,7 +198,7 @@ internal sealed class GroupFindings
         return Create("crash-loop", message, remedy, named) with
         {
             Severity = commits ? Severity.Outage : Severity.Warning,
-            Action = loop.IsLikelyCause ? SkipOf(loop) : null,
+            Action = loop.IsProven ? SkipOf(loop) : null,
         };
     }
 
@@ -271,7 +258,7 @@ internal sealed class GroupFindings
 
         const string Code = "poll-timeout";
         const string Remedy = "Check whether it hangs. Otherwise process fewer records between polls, or raise max.poll.interval.ms.";
-        if (CrashLoops is not [{ IsLikelyCause: true } loop, ..])
+        if (CrashLoops is not [{ IsProven: true } loop])
         {
             return Create(Code, message, Remedy);
         }

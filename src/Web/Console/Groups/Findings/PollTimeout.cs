@@ -51,7 +51,7 @@ internal sealed record PollTimeout(DepartureReport Last, int Count)
         && StaysConnected(evidence, departure);
 
     /// <summary>Whether the member's connection is still open, with its old id or with one that it got later.</summary>
-    private static bool StaysConnected(GroupEvidence evidence, DepartureReport departure)
+    public static bool StaysConnected(GroupEvidence evidence, DepartureReport departure)
     {
         return evidence.Activities.OpenConnectionsOf(evidence.Report.Id)
             .Any(connection => connection.ClientId == departure.ClientId && IsOwn(connection));

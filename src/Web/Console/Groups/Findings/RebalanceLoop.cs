@@ -21,7 +21,10 @@ internal sealed record RebalanceLoop(long SinceMs, int Count, DepartureReport? L
     private static RebalanceLoop? FindChurn(GroupEvidence evidence)
     {
         List<DepartureReport> series = [];
-        foreach (DepartureReport departure in evidence.Report.Departures.Where(each => each.LeftMs > evidence.NowMs - SpanMs))
+
+        // A skip or a reset is the remedy for the departures before it.
+        long sinceMs = Math.Max(evidence.NowMs - SpanMs, evidence.Report.ResetMs);
+        foreach (DepartureReport departure in evidence.Report.Departures.Where(each => each.LeftMs > sinceMs))
         {
             if (Disturbs(evidence.Report, departure) && (series.Count == 0 || departure.JoinedMs >= series[^1].LeftMs))
             {

@@ -1,4 +1,4 @@
-import { classes, html, Name, Notice, path, Section, Table, useOrderUnderPointer } from '../ui/index.js';
+import { html, Name, Notice, path, Section, Table, useOrderUnderPointer } from '../ui/index.js';
 import { ago } from './facts.js';
 
 /** @import { FormerMember, GroupReply, StuckRecord } from './json.js' */
@@ -11,6 +11,7 @@ const CAUSES = {
     'poll-timeout': 'exceeded max.poll.interval.ms',
     late: 'missed a rebalance',
     expired: 'its heartbeats stopped',
+    disconnected: 'ended without leaving, and was replaced',
     replaced: 'another member took its instance id',
 };
 
@@ -19,18 +20,17 @@ const TONES = { outage: 'bad', warning: 'wait', hint: undefined };
 /** @param {StuckRecord} record */
 const keyOf = ({ topic, partition }) => `${topic} ${partition}`;
 
-/** A record that only waits can be skipped too, because the broker may be wrong. @param {{group: string, records: StuckRecord[]}} props */
+/** The records are equals, because only the consumer's log tells which of them it fails on. @param {{group: string, records: StuckRecord[]}} props */
 function StuckRecords({ group, records }) {
     const { ordered, listeners } = useOrderUnderPointer(records, keyOf);
     return html`
         <ul class="groups-stuck" aria-label="Records that the group does not get past" ...${listeners}>
             ${ordered.map(record => {
-                const { topic, partition, offset, onlyWaits, action } = record;
+                const { topic, partition, offset, action } = record;
                 return html`
                     <li key=${keyOf(record)}>
                         <a href=${path`#/topics/${topic}/${partition}/${offset}?group=${group}`}>${topic} ${partition}@${offset}</a>
-                        ${onlyWaits && html`<span>probably only waits</span>`}
-                        ${action && html`<a class=${classes(!onlyWaits && 'button')} href=${`#/${action.link}`}>${action.label}</a>`}
+                        ${action && html`<a class="button" href=${`#/${action.link}`}>${action.label}</a>`}
                     </li>`;
             })}
         </ul>`;

@@ -143,6 +143,5 @@ export interface StuckRecord {
     topic: string;
     partition: number;
     offset: number;
-    onlyWaits: boolean;
     action: import('../overview/json.js').ProblemAction | null;
 }

@@ -10,54 +10,51 @@ public sealed class CrashCauseTests
 {
     private const string Topic = "jobs";
 
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task The_interrupted_partition_is_first_from_the_first_finding_on(bool hasOldCommits)
+    [Fact]
+    public Task No_crash_loop_blames_a_valid_record() => TestSeeds.RunAsync(quick: 4, all: 100, async seed =>
     {
-        await using ConsumerScene scene = await StartWithRecordsAsync();
-        if (hasOldCommits)
+        var random = new Random(seed);
+        await using ConsumerScene scene = await StartAsync();
+        int[] ends = [.. Enumerable.Range(0, random.Next(1, 4)).Select(_ => random.Next(1, 5))];
+        await scene.Fixture.CreateTopicAsync(Topic, ends.Length);
+        for (int partition = 0; partition < ends.Length; partition++)
         {
-            await CommitAllAsync(scene, 0);
+            await scene.Fixture.ProduceAsync(Topic, partition, [.. Enumerable.Repeat("x", ends[partition])]);
         }
 
-        await CrashAsync(scene, (1, 7));
-        await CrashAsync(scene);
-        await CrashAsync(scene);
-        Assert.Empty((await scene.ReadPageAsync()).ShowAll("stuckAt", "partition"));
-
-        for (int run = 0; run < 2; run++)
+        int badPartition = random.Next(ends.Length);
+        var application = new FailingApplication(scene, random, ends, (badPartition, random.Next(ends[badPartition])));
+        JsonElement page = default;
+        for (int run = 0; run < 14; run++)
         {
-            await CrashAsync(scene);
-            JsonElement page = await scene.ReadPageAsync();
-            Assert.Equal(["1 7 False", "0 0 True", "2 0 True"], page.ShowAll("stuckAt", "partition", "offset", "onlyWaits"));
-            JsonElement problem = page.GetProperty("problem");
-            Assert.EndsWith("without committing jobs 1@7. Records also wait in 2 other partitions.", problem.Show("message"));
-            Assert.Matches("probably fails on jobs 1@7. With automatic commits .* a later one", problem.Show("remedy"));
-            Assert.EndsWith("skip=7&topic=jobs&partition=1", problem.GetProperty("action").Show("link"));
+            await application.RunAsync();
+            page = await scene.ReadPageAsync();
+            if (page.GetProperty("problem") is { ValueKind: JsonValueKind.Object } problem && problem.Show("action") != "-")
+            {
+                Assert.EndsWith($"skip={application.Bad.Offset}&topic=jobs&partition={badPartition}", problem.GetProperty("action").Show("link"));
+            }
         }
 
-        JsonElement why = await scene.Http.JsonAsync("topics/jobs/records/0/0/why?group=billing");
-        Assert.StartsWith("It probably fails on jobs 1@7 before it reaches this partition.", why.Show("remedy"));
-    }
+        Assert.Contains($"{badPartition}", page.ShowAll("stuckAt", "partition"));
+    });
 
     [Fact]
-    public async Task A_commit_after_the_first_failure_does_not_draw_the_blame()
+    public async Task The_only_waiting_record_is_named()
     {
         await using ConsumerScene scene = await StartWithRecordsAsync();
-        await CrashAsync(scene, (1, 7));
-        await CrashAsync(scene, (0, 4));
+        await CrashAsync(scene, (0, 10), (1, 9), (2, 10));
+
         await CrashRepeatedlyAsync(scene);
 
-        JsonElement page = await scene.ReadPageAsync();
-
-        Assert.Equal(["1 7 False", "0 4 True", "2 0 True"], page.ShowAll("stuckAt", "partition", "offset", "onlyWaits"));
+        JsonElement problem = (await scene.ReadPageAsync()).GetProperty("problem");
+        Assert.StartsWith("jobs 1@9 is the only record that waits", problem.Show("remedy"));
+        Assert.EndsWith("skip=9&topic=jobs&partition=1", problem.GetProperty("action").Show("link"));
     }
 
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task Without_a_telling_commit_the_finding_says_that_it_cannot_tell(bool hasCommits)
+    public async Task With_several_waiting_records_the_finding_says_that_it_cannot_tell(bool hasCommits)
     {
         await using ConsumerScene scene = await StartWithRecordsAsync();
         if (hasCommits)
@@ -70,9 +67,9 @@ public sealed class CrashCauseTests
 
         JsonElement problem = page.GetProperty("problem");
         Assert.EndsWith("without committing jobs 0@0, jobs 1@0, jobs 2@0.", problem.Show("message"));
-        Assert.Matches("cannot tell in which partition it fails. With automatic commits .* a later one", problem.Show("remedy"));
+        Assert.Matches("cannot tell which record it fails on", problem.Show("remedy"));
         Assert.Equal("-", problem.Show("action"));
-        Assert.Equal(["0 False", "1 False", "2 False"], page.ShowAll("stuckAt", "partition", "onlyWaits"));
+        Assert.Equal(["0", "1", "2"], page.ShowAll("stuckAt", "partition"));
     }
 
     [Fact]
@@ -90,6 +87,7 @@ public sealed class CrashCauseTests
         await scene.Http.JsonAsync("POST", $"{Page}/skip", new { topic = Topic, partition = 1, offset = 7 });
 
         Assert.Empty((await scene.ReadPageAsync()).ShowAll("stuckAt", "partition"));
+        Assert.NotEqual("rebalance-loop", CodeOf(await scene.ReadPageAsync()));
     }
 
     [Fact]
@@ -103,6 +101,8 @@ public sealed class CrashCauseTests
         Assert.Equal("0", page.Show("memberCount"));
         Assert.Equal(["0 - 10", "1 7 10", "2 - 10"], page.ShowAll("partitions", "partition", "offset", "end"));
     }
+
+    private static string CodeOf(JsonElement page) => page.Show("problem") == "-" ? "" : page.GetProperty("problem").Show("code");
 
     private static async Task<ConsumerScene> StartWithRecordsAsync()
     {
@@ -151,5 +151,52 @@ public sealed class CrashCauseTests
         scene.Clock.Advance(TimeSpan.FromSeconds(21));
         await scene.Http.UntilAsync(Page, group => group.Show("memberCount") == "0");
         scene.Clock.Advance(TimeSpan.FromMilliseconds(100));
+    }
+
+    /// <summary>Takes its partitions in a random order and ends at one record. The seed chooses its protocol and when it commits.</summary>
+    private sealed class FailingApplication(ConsumerScene scene, Random random, int[] ends, (int Partition, int Offset) bad)
+    {
+        private readonly int[] _committed = new int[ends.Length];
+        private readonly bool _isClassic = random.Next(2) == 0;
+        private readonly bool _closes = random.Next(2) == 0;
+        private readonly double _commitChance = random.Next(2) == 0 ? 1 : 0.3;
+        private int _runs;
+
+        public (int Partition, int Offset) Bad => bad;
+
+        public async Task RunAsync()
+        {
+            int[] all = [.. Enumerable.Range(0, ends.Length)];
+            var member = new TestMember(scene.Fixture, "billing", $"worker{_runs++}") { SessionMs = 20_000 };
+            await (_isClassic ? member.HoldAsync(Topic, all) : member.BeatAsync(Topic));
+            foreach (int partition in all)
+            {
+                await member.FetchAsync(Topic, _committed[partition], partition: partition);
+            }
+
+            int[] positions = [.. _committed];
+            for (int partition = Next(); (partition, positions[partition]) != bad; partition = Next())
+            {
+                positions[partition]++;
+                scene.Clock.Advance(TimeSpan.FromMilliseconds(100));
+                if (random.NextDouble() < _commitChance)
+                {
+                    await member.CommitAsync(Topic, partition, positions[partition]);
+                    _committed[partition] = positions[partition];
+                }
+            }
+
+            // A group without any commit that closes properly counts as a cache loader.
+            if (_closes && _committed.Sum() > 0)
+            {
+                await member.LeaveAsync();
+            }
+
+            scene.Clock.Advance(TimeSpan.FromSeconds(21));
+            await scene.Http.UntilAsync(Page, group => group.Show("memberCount") == "0");
+            scene.Clock.Advance(TimeSpan.FromMilliseconds(100));
+
+            int Next() => random.GetItems(Array.FindAll(all, each => positions[each] < ends[each]), 1)[0];
+        }
     }
 }

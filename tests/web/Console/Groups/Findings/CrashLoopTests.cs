@@ -16,7 +16,7 @@ public sealed class CrashLoopTests
     [InlineData(1, GroupProtocol.Classic, 0, "warning")]
     [InlineData(3, GroupProtocol.Classic, 7, "outage")]
     [InlineData(3, GroupProtocol.Consumer, 7, "outage")]
-    public async Task A_crash_loop_names_its_record_and_a_skip_ends_it(int brokers, GroupProtocol protocol, long offset, string severity)
+    public async Task A_crash_loop_names_its_position_and_a_skip_ends_it(int brokers, GroupProtocol protocol, long offset, string severity)
     {
         await using ConsumerScene scene = await StartAsync(brokers);
         if (offset == 0)
@@ -36,7 +36,7 @@ public sealed class CrashLoopTests
             JsonElement problem = await scene.ProblemAsync("crash-loop", broker);
             Assert.Matches($"billing: worker stopped [34] times .* orders 0@{offset}", problem.Show("message"));
             Assert.Equal(severity, problem.Show("severity"));
-            Assert.Equal($"{Page}?skip={offset}&topic=orders&partition=0", problem.GetProperty("action").Show("link"));
+            Assert.Equal("-", problem.Show("action"));
         }
 
         const string WhyPath = "topics/orders/records/0/9/why?group=billing";
