@@ -103,10 +103,10 @@ internal sealed class Calibration(CheckOptions given, Samples samples, LiveRepor
     private async Task ReportAsync(Stage stage, Baseline baseline, string? problem)
     {
         History history = baseline.History;
-        Finding? finding = problem is null
-            ? new Judge(history, baseline, new Reading(), Options).JudgeOrder()
-            : Finding.NotJudged(RunDiagnosis.Explain(problem, history, stage.Application.Log.ToString(), Options, stage.HasLoggedId));
-        live.Add(await RunReports.CreateAsync(Report.BaselineName, Description, stage, history, finding is null ? [] : [finding]));
+        List<Finding> findings = problem is null
+            ? new Judge(history, baseline, new Reading(), Options).DecideWithoutFaults()
+            : [Finding.NotJudged(RunDiagnosis.Explain(problem, history, stage.Application.Log.ToString(), Options, stage.HasLoggedId))];
+        live.Add(await RunReports.CreateAsync(Report.BaselineName, Description, stage, history, findings));
         if (problem is null)
         {
             Describe(stage, baseline);
@@ -131,7 +131,8 @@ internal sealed class Calibration(CheckOptions given, Samples samples, LiveRepor
             live.Observe($"The inputs reach only {reached} of the {partitions} partitions.{advice}");
         }
 
-        if (baseline.Targets.Except(baseline.Places).Except(history.Client.Reads).ToList() is [_, ..] uncounted)
+        IEnumerable<string> passedThrough = history.Client.Reads.Except([history.InputTopic]);
+        if (baseline.Targets.Except(baseline.Places).Except(passedThrough).ToList() is [_, ..] uncounted)
         {
             live.Observe($"Ids also appeared in {Wording.List(uncounted)}. Losses there count only with --output.");
         }

@@ -86,10 +86,10 @@ public sealed class Check(CheckOptions options, Action<string> print, Action<str
         // In a state, another copy of a sample may repair the loss of the first.
         int maxCount = options.State is null ? Samples.MaxCount : options.Count;
         var samples = Samples.Read(options.Input, needsIds, maxCount, options.ValueMessage);
-        bool writesInput = !options.HasRequests && options.Outputs.Concat(options.DeadLetters).Contains(samples.Topic);
-        if (writesInput || options.Outputs.Intersect(options.DeadLetters).Any())
+        IEnumerable<string> taken = options.HasRequests ? options.Outputs : options.Outputs.Append(samples.Topic);
+        if (options.DeadLetters.Intersect(taken).FirstOrDefault() is { } topic)
         {
-            throw new CheckException($"The input topic ({samples.Topic}), --output and --dead-letters must be different topics.");
+            throw new CheckException($"{topic} has inputs or outputs, so it cannot be a dead-letter topic. Remove --dead-letters {topic}.");
         }
 
         if (options.IsOrdered && !samples.HasAnyFixedKey)

@@ -98,7 +98,7 @@ internal sealed class ScenarioRunner(CheckOptions options, Samples samples, Base
     {
         ScenarioReport? report = null;
         FaultRun? previous = null;
-        Level? gravest = null;
+        int gravest = 0;
         TimeSpan total = TimeSpan.Zero;
 
         // A failure ends the scenario, so an output that has failed before comes first.
@@ -130,10 +130,10 @@ internal sealed class ScenarioRunner(CheckOptions options, Samples samples, Base
             }
 
             total += stage.Timeline.Now;
-            bool outranksNote = gravest == Level.Note && findings.Exists(finding => finding.Verdict == Verdict.AnswerDiffers);
-            if (report is null || outranksNote || Nullable.Compare(level, gravest) > 0)
+            int weight = findings.Select(finding => finding.Weight).DefaultIfEmpty().Max();
+            if (report is null || weight > gravest)
             {
-                gravest = level;
+                gravest = weight;
                 report = await RunReports.CreateAsync(scenario.Name, scenario.Description, stage, history, findings);
             }
 

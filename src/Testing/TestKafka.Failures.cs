@@ -31,6 +31,11 @@ public sealed partial class TestKafka
     private void NoteFault(Fault fault)
     {
         _missedFaults.Add(fault);
+        if (fault.IsForRegistry)
+        {
+            TrafficLog.RegistryFaults.Add(fault);
+        }
+
         FrameworkFailures.Observe(NoteThrown);
     }
 

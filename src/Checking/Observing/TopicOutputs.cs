@@ -53,7 +53,7 @@ internal sealed class TopicOutputs(
         };
     }
 
-    // An application may retry a record by appending it to the input topic.
+    // An application may append its answers or retries to the input topic.
     private static bool IsInput(Sighting seen, History history) => seen.Place == history.InputTopic
         && history.Inputs.Any(input => input.Number == seen.Input && input.Partition == seen.Partition && input.Offset >= seen.Offset);
 

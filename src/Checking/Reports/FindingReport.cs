@@ -45,7 +45,7 @@ internal sealed record FindingReport(
 
     public static FindingReport Of(Finding finding, History history, ClientLibrary? library)
     {
-        string verdict = finding.Verdict switch
+        string verdict = finding.Label ?? finding.Verdict switch
         {
             Verdict.NotJudged => "not judged",
             Verdict.StateDiffers => "state differs",

@@ -9,7 +9,6 @@ namespace Compat.Checking.Running;
 internal sealed partial class ApplicationStart(Stage stage, Baseline? baseline, Action<string> status)
 {
     private const string SlowAdvice = "If it only starts slowly, set --start-timeout.";
-    private const string RequestAdvice = "If its inputs are requests, add --post URL or --send COMMAND.";
 
     public static readonly TimeSpan DefaultLimit = TimeSpan.FromMinutes(1);
 
@@ -17,6 +16,8 @@ internal sealed partial class ApplicationStart(Stage stage, Baseline? baseline, 
     private static readonly TimeSpan Poll = TimeSpan.FromMilliseconds(50);
 
     private ClientFacts Client => stage.Client;
+
+    private string RequestAdvice => $"If its inputs are requests, {RunDiagnosis.RequestOptions(stage.Options)}.";
 
     private bool IsConnected => stage.Traffic.Requests > 0;
 
@@ -58,7 +59,7 @@ internal sealed partial class ApplicationStart(Stage stage, Baseline? baseline, 
             {
                 // This does not end the wait, because a consumer may open a port long before it subscribes.
                 stage.Hint?.Invoke($"The application has no consumer yet, and gets {Wording.Seconds(limit)} to start one. "
-                    + "Only if it never reads a topic, add --post URL or --send COMMAND.");
+                    + $"Only if it never reads a topic, {RunDiagnosis.RequestOptions(stage.Options)}.");
                 hasHinted = true;
             }
 

@@ -98,7 +98,7 @@ internal sealed class BaselineRun(Stage stage, Action<string> status)
         {
             throw new CheckException($"Without any fault, a request with sample {failed.Sample + 1} {failed.Response ?? "was not sent"}. "
                 + "Check its address, value and headers. Put a placeholder into every field that must be unique. "
-                + $"If the application needs a topic to exist, name it with --output. {RunDiagnosis.PrepareAdvice}");
+                + $"If the application needs a topic to exist, name it with --create-topic. {RunDiagnosis.PrepareAdvice}");
         }
     }
 

@@ -266,8 +266,8 @@ internal sealed class FaultRun(Stage stage, Baseline baseline, Action<string> st
             throw new CheckException(stage.Outputs.ResultsProblem ?? ExplainEarlyFailure());
         }
 
-        // The service's own consumer needs offsets too.
-        if (stage.Options.HasRequests && !baseline.History.HasPending)
+        // The service's own consumer needs offsets too. A fault must not take the commit of an answer for that of a later input.
+        if ((stage.Options.HasRequests || baseline.WritesInputTopic) && !baseline.History.HasPending)
         {
             await Supervisor.WatchAsync("the first commit", StepLimit, history => !history.HasPending);
         }

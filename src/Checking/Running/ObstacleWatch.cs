@@ -25,7 +25,8 @@ internal sealed class ObstacleWatch(Stage stage)
         return condition(history);
     };
 
-    private static List<string> Obstacles(Stage stage) => RunDiagnosis.Obstacles(stage.Client, stage.Application.Log.ToString());
+    private static List<string> Obstacles(Stage stage) =>
+        RunDiagnosis.Obstacles(stage.Client, stage.Application.Log.ToString(), stage.Options);
 
     private void Look(History history)
     {

@@ -30,7 +30,7 @@ internal sealed partial class Baseline
         _seenPlaces = [.. history.Sightings.Select(sighting => sighting.Place)];
         Places = FindPlaces();
         Targets = [.. Places.Union(Candidates.Where(IsOnTheWay)).Except([History.Results])];
-        _letterTopics = [.. Candidates.Where(IsNamedDeadLetterTopic).Except(Places)];
+        _letterTopics = [.. Candidates.Where(HoldsLetters)];
         _latency = Durations.Longest(
             history.Sightings.Join(history.Inputs, seen => seen.Input, input => input.Number, (seen, input) => seen.At - input.SentAt));
 
@@ -79,6 +79,9 @@ internal sealed partial class Baseline
 
     public bool HasOutputTopic => Targets.Any(History.IsTopic);
 
+    /// <summary>Whether the application writes the ids of inputs to the input topic, and so commits its own records there too.</summary>
+    public bool WritesInputTopic => Targets.Contains(History.InputTopic);
+
     /// <summary>Whether the group's last commit of every partition names the last record instead of the next one.</summary>
     public bool CommitsTooLow => History.Inputs.GroupBy(input => input.Partition)
         .All(partition => partition.Count(input => input.State == InputState.Uncommitted) == 1);
@@ -111,8 +114,17 @@ internal sealed partial class Baseline
     /// <summary>Only the user can tell a dead-letter topic from an error log.</summary>
     public bool IsDeadLetterTopic(string place) => _options.DeadLetters.Contains(place);
 
-    /// <summary>Whether the user or its name declares it a dead-letter topic.</summary>
-    public bool IsNamedDeadLetterTopic(string place) => IsDeadLetterTopic(place) || DeadLetterName().IsMatch(place);
+    /// <summary>Whether the user or its name declares it a dead-letter topic. The input topic is none, whatever its name.</summary>
+    public bool IsNamedDeadLetterTopic(string place) =>
+        IsDeadLetterTopic(place) || (place != History.InputTopic && DeadLetterName().IsMatch(place));
+
+    /// <summary>Whether a dead-letter topic is neither an output topic nor ignored.</summary>
+    public bool HoldsLetters(string place) =>
+        IsNamedDeadLetterTopic(place) && !Places.Contains(place) && !_options.IgnoredTopics.Contains(place);
+
+    /// <summary>Whether a copy of the input's sample had a dead letter or was rejected.</summary>
+    public bool SetsAside(Input input) =>
+        _letterTopics.Exists(topic => Most(input, topic) > 0) || _copies[input.Sample].Any(copy => copy.State == InputState.Rejected);
 
     /// <summary>The topic whose dead letter is all that becomes of an input without faults; null if there is none.</summary>
     public string? UsualDeadLetterTopicOf(Input input) =>
@@ -141,8 +153,7 @@ internal sealed partial class Baseline
 
     /// <summary>A sentence that names the option to exclude a learned topic; empty if nothing else would show the work.</summary>
     public string IgnoreAdvice(string place) =>
-        _letterTopics.Contains(place)
-        || (_options.Outputs.Count == 0 && History.IsTopic(place) && (Places.Count > 1 || _options.State is not null))
+        _letterTopics.Contains(place) || (_options.Outputs.Count == 0 && History.IsTopic(place) && CanJudgeWithout(place))
             ? $" If {place} is only a log, add --ignore-topic {place}."
             : "";
 
@@ -190,6 +201,10 @@ internal sealed partial class Baseline
         return !_options.HasRequests && written.Index().Any(each => written.Take(each.Index).Any(each.Item.Precedes));
     }
 
+    // Rows alone do not suffice for a service that takes requests.
+    private bool CanJudgeWithout(string topic) =>
+        (Places.Count > 1 || _options.State is not null) && (!_options.HasRequests || Targets.Count > 1);
+
     private string SpreadAdvice(Input input) =>
         input.Key is not null && History.Inputs.Any(other => other.Key == input.Key && other.Partition != input.Partition)
             ? " Copies with the same key went to several partitions; the member \"partition\" in a sample prevents that."
@@ -226,7 +241,21 @@ internal sealed partial class Baseline
 
         return _seenPlaces.All(IsNamedDeadLetterTopic)
             ? $"{seen} The records went to {Wording.List(_seenPlaces)}, so the application does not accept the samples."
-            : $"{seen} The ids appeared in {Wording.List(_seenPlaces)}; --output names the output topic. For late outputs, raise --settle.";
+            : $"{seen} The ids appeared in {Wording.List(_seenPlaces)}.{OutputAdvice()} For late outputs, raise --settle.";
+    }
+
+    // It names only a topic that --output accepts.
+    private string OutputAdvice()
+    {
+        List<string> topics = [.. Candidates.Where(place => History.IsTopic(place) && !IsNamedDeadLetterTopic(place)).Except(Places)];
+        if (topics.Count > 0)
+        {
+            return $" If the outputs are in {topics[0]}, use --output {topics[0]}.";
+        }
+
+        return _options.IgnoredTopics.FirstOrDefault(_seenPlaces.Contains) is { } ignored
+            ? $" If the outputs are in {ignored}, remove --ignore-topic {ignored}."
+            : "";
     }
 
     private IEnumerable<int> CountsOf(Input input, string place) =>

@@ -128,6 +128,11 @@ internal sealed class Cause(string text, string rule, Cause? root = null)
         "After one error, the application treats every record as invalid.",
         "Open a new connection after an error, or exit. Write only invalid records to the dead-letter topic.");
 
+    public static readonly Cause LetterBesideWork = new(
+        "A record gets a dead letter although its work succeeds, for example because its commit fails.",
+        "Write a dead letter only if the work itself has failed. "
+            + "A crash can still leave both, so let the work skip the ids that it knows.");
+
     public static readonly Cause NoAcceptance = new(
         "An error has left the service unable to handle requests.",
         "After an error that a client cannot recover from, create a new client, or exit, so that the process restarts.");

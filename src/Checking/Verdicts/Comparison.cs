@@ -66,11 +66,21 @@ internal sealed class Comparison(History history, Baseline baseline, Reading? re
     public bool IsOvertaken(Input input) =>
         Valid.Any(later => input.Precedes(later) && baseline.OutputsOf(later) > 0 && PlaceWithTooFew(later) is null);
 
-    public List<Input> SetAside() => [.. Valid.Where(input => PlaceWithTooFew(input) is not null && IsSetAside(input))];
+    /// <summary>The inputs that the application has set aside instead of its usual work, which may have no output.</summary>
+    public List<Input> SetAside() =>
+    [
+        .. Valid.Where(IsSetAside).Where(input => PlaceWithTooFew(input) is not null || !(IsDone(input) || baseline.SetsAside(input))),
+    ];
+
+    /// <summary>The inputs whose work is done, and that also have a dead letter or were rejected.</summary>
+    public List<Input> DoneButSetAside() =>
+        [.. Valid.Where(input => IsDone(input) && (input.State == InputState.Rejected || LetterTopicOf(input) is not null))];
 
     public List<Input> Duplicated() => [.. Valid.Where(input => PlaceWithTooMany(input) is not null)];
 
     public int CountOf(Input input, string place) => _counts.Of(input, place);
+
+    public string? PlaceWithOutput(Input input) => baseline.Places.FirstOrDefault(place => CountOf(input, place) > 0);
 
     public string? PlaceWithTooFew(Input input) =>
         baseline.Places.FirstOrDefault(place => CountOf(input, place) < baseline.Fewest(input, place)) ?? TopicWithoutLetter(input);
@@ -86,6 +96,9 @@ internal sealed class Comparison(History history, Baseline baseline, Reading? re
     /// <summary>Unlike <see cref="DeadLetterTopicOf"/>, it also recognizes a topic by its name.</summary>
     public string? NamedDeadLetterTopicOf(Input input) =>
         _sightings[input.Number].FirstOrDefault(seen => baseline.IsNamedDeadLetterTopic(seen.Place))?.Place;
+
+    /// <summary>Unlike <see cref="NamedDeadLetterTopicOf"/>, it leaves out output topics and ignored ones.</summary>
+    public string? LetterTopicOf(Input input) => _sightings[input.Number].FirstOrDefault(seen => baseline.HoldsLetters(seen.Place))?.Place;
 
     /// <summary>Such an input still counts as missing, because the application may have logged an error before a retry.</summary>
     public string? PossibleDeadLetterTopicOf(Input input) =>
@@ -129,6 +142,10 @@ internal sealed class Comparison(History history, Baseline baseline, Reading? re
 
     private bool IsMissing(Input input) => !IsUnaccepted(input) && PlaceWithTooFew(input) is not null && !IsSetAside(input);
 
+    // A state has no ids. If it is the usual one, it includes every input that is usually not set aside.
+    private bool IsDone(Input input) => PlaceWithTooFew(input) is null
+        && (PlaceWithOutput(input) is not null || (history.State is not null && HasSameState && !baseline.SetsAside(input)));
+
     private bool IsSetAside(Input input) =>
         reading is not { RequiresOutputs: true } && (input.State == InputState.Rejected || DeadLetterTopicOf(input) is not null);
 
@@ -142,7 +159,7 @@ internal sealed class Comparison(History history, Baseline baseline, Reading? re
 
         bool isKept = input.State == InputState.Rejected
             || NamedDeadLetterTopicOf(input) is not null
-            || baseline.Places.Any(place => CountOf(input, place) > 0);
+            || PlaceWithOutput(input) is not null;
         return isKept ? null : topic;
     }
 }

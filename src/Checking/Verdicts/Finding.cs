@@ -34,6 +34,17 @@ internal sealed record Finding(Verdict Verdict, Level Level, IReadOnlyList<Input
     /// <summary>The lines in which two states differ, if the evidence only counts them.</summary>
     public IReadOnlyList<string> Differences { get; init; } = [];
 
+    /// <summary>What the title says instead of the verdict's name, if another finding of the run can have the same verdict.</summary>
+    public string? Label { get; init; }
+
+    /// <summary>It decides which of a scenario's runs is reported, and starts at 1. Routine notes must not hide the others.</summary>
+    public int Weight => this switch
+    {
+        { Level: > Level.Note } => 3 + (int)Level,
+        { Verdict: Verdict.AnswerDiffers } => 3,
+        _ => Cause == Cause.LetterBesideWork ? 2 : 1,
+    };
+
     /// <summary>Whether a late output could remove such a finding.</summary>
     public static bool MayBeLateness(Verdict verdict, Level level) =>
         level > Level.Note && verdict is not (Verdict.Duplicated or Verdict.Reordered or Verdict.AnswerDiffers);

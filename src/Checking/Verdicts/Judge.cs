@@ -32,7 +32,7 @@ internal sealed class Judge(History history, Baseline baseline, Reading reading,
         List<Finding?> findings =
         [
             .. JudgeMissing(), JudgeLetters(), JudgeConsistency(), JudgeAcceptance(), JudgeDuplicates(), JudgeOrder(), JudgeSetAside(),
-            JudgeAnswers(),
+            JudgeDoneButSetAside(_comparison.DoneButSetAside().FindAll(input => !baseline.SetsAside(input))), JudgeAnswers(),
         ];
 
         // Any other failure already explains a different state.
@@ -44,8 +44,12 @@ internal sealed class Judge(History history, Baseline baseline, Reading reading,
         return [.. findings.OfType<Finding>().OrderByDescending(finding => finding.Level)];
     }
 
+    /// <summary>The findings of the run without faults. The other runs do not repeat its notes.</summary>
+    public List<Finding> DecideWithoutFaults() =>
+        [.. new[] { JudgeOrder(), JudgeDoneButSetAside(_comparison.DoneButSetAside()) }.OfType<Finding>()];
+
     /// <summary>Without <c>--ordered</c>, only an order that held without faults counts, and only where Kafka defines one.</summary>
-    public Finding? JudgeOrder()
+    private Finding? JudgeOrder()
     {
         var withoutFaults = new Comparison(baseline.History, baseline);
         List<Overtaking> found = [.. baseline.Places.Where(place => options.IsOrdered || HadOrder(place))
@@ -132,15 +136,18 @@ internal sealed class Judge(History history, Baseline baseline, Reading reading,
             return null;
         }
 
-        string evidence = $"The poison records lack {Wording.Count(_comparison.MissingLetters, "dead letter")}, "
-            + "compared with a run in which no write was refused.";
+        string letters = Wording.Count(_comparison.MissingLetters, "dead letter");
+        string evidence = $"The poison records lack {letters}, compared with a run in which no write was refused.";
         if (history.IsStopForced || history.Inputs.Any(input => input is { Poison: not null, State: InputState.Uncommitted }))
         {
             return Finding.NotJudged($"{evidence} The application may still hold these records, or read them again.{SlowAdvice}");
         }
 
         string finality = $"Nothing more came within {Wording.Seconds(history.Settle)} or at the stop, and the records are committed.";
-        return new Finding(Verdict.Lost, Level.Failure, [], $"{evidence} {finality}{LateAdvice}", reading.Loss);
+        return new Finding(Verdict.Lost, Level.Failure, [], $"{evidence} {finality}{LateAdvice}", reading.Loss)
+        {
+            Label = $"{letters} of poison records lost",
+        };
     }
 
     private Finding? JudgeConsistency()
@@ -236,9 +243,12 @@ internal sealed class Judge(History history, Baseline baseline, Reading reading,
         + run.Inputs.Count(input => input.State == InputState.Rejected)
         + run.Sightings.Where(seen => baseline.MayHoldDeadLetters(seen.Place, run.Client)).DistinctBy(seen => seen.Input).Count();
 
-    private string DeadLetterAdvice(Input input) => _comparison.PossibleDeadLetterTopicOf(input) is { } topic
-        ? $" Its id appeared in {topic}. If that is a dead-letter topic, add --dead-letters {topic}."
-        : "";
+    private string DeadLetterAdvice(Input input) => _comparison.PossibleDeadLetterTopicOf(input) switch
+    {
+        null => "",
+        var topic when baseline.IsDeadLetterTopic(topic) => $" Its id appeared in {topic}.",
+        var topic => $" Its id appeared in {topic}. If that is a dead-letter topic, add --dead-letters {topic}.",
+    };
 
     private bool WasProduced(Input input) => HasStep(StepKind.Output, input);
 
@@ -411,12 +421,16 @@ internal sealed class Judge(History history, Baseline baseline, Reading reading,
 
     private Finding? JudgeSetAside()
     {
-        if (_comparison.SetAside() is not [var first, ..] inputs)
+        // The report explains the first record, and one with a part of its outputs needs more care.
+        if (_comparison.SetAside().OrderBy(input => _comparison.PlaceWithOutput(input) is null).ToList() is not [var first, ..] inputs)
         {
             return null;
         }
 
-        string evidence = $"The record is valid, but the application {ActionOf(_comparison.DeadLetterTopicOf(first))}.";
+        string partial = _comparison.PlaceWithOutput(first) is { } place
+            ? $" It has a part of its outputs in {place}, and a redrive would repeat that work."
+            : "";
+        string evidence = $"The record is valid, but the application {ActionOf(_comparison.DeadLetterTopicOf(first))}.{partial}";
         if (!_comparison.TurnsAway([.. history.Inputs.Where(input => input.Poison is null && input.Number >= history.FirstLateInput)]))
         {
             return new Finding(Verdict.DeadLettered, Level.Note, inputs, evidence);
@@ -424,6 +438,23 @@ internal sealed class Judge(History history, Baseline baseline, Reading reading,
 
         string lasting = $"It did the same with all records that came {Wording.Seconds(baseline.Settle)} after the fault.";
         return new Finding(Verdict.DeadLettered, Level.Warning, inputs, $"{evidence} {lasting}", Cause.NoReconnect);
+    }
+
+    // It is a note, because a correct application that crashes between a dead letter and its commit leaves both too.
+    private Finding? JudgeDoneButSetAside(List<Input> inputs)
+    {
+        if (inputs is not [var first, ..])
+        {
+            return null;
+        }
+
+        string work = _comparison.PlaceWithOutput(first) is { } place ? $"It has its output in {place}" : "The state is complete";
+        string evidence = $"{work}, but the application also {ActionOf(_comparison.LetterTopicOf(first))}. "
+            + "A redrive would repeat the work.";
+        return new Finding(Verdict.DeadLettered, Level.Note, inputs, evidence, Cause.LetterBesideWork)
+        {
+            Label = "both processed and dead-lettered",
+        };
     }
 
     private Level LevelOf(Verdict verdict) => reading.WarnsOf == verdict ? Level.Warning : Level.Note;

@@ -1,6 +1,7 @@
 using System.Text.RegularExpressions;
 using Compat.Checking.Histories;
 using Compat.Checking.Setup;
+using Compat.Schemas.Serdes;
 
 namespace Compat.Checking.Verdicts;
 
@@ -12,17 +13,19 @@ internal static partial class RunDiagnosis
     private const string TypeHeaderAdvice = """Add the header to each sample: {"headers": {"NAME": "TYPE"}, "value": ...}. """
         + "Its name is __TypeId__ in Spring, Message-Type in KafkaFlow and message-type in Wolverine.";
 
+    private const string SchemaAdvice = "For Avro or Protobuf, give the schema with --from.";
     private const string UnprefixedAdvice = "If the application uses no registry, add --value-format unprefixed.";
 
     /// <summary>The problem, followed by its evident reasons. Without any, it lists the usual ones.</summary>
     public static string Explain(string problem, History history, string log, CheckOptions options, bool hasLoggedId = false)
     {
-        List<string> reasons = Obstacles(history.Client, log);
+        List<string> reasons = Obstacles(history.Client, log, options);
 
         // This is no obstacle, because one sample may be invalid on purpose.
         if (WrongFormat().IsMatch(log) && !MissingType().IsMatch(log))
         {
-            reasons.Add($"Its log says that it cannot decode a record. Compare the samples with real records. {FormatAdvice(history)}");
+            reasons.Add("Its log says that it cannot decode a record. Compare the samples with real records. "
+                + FormatAdvice(history, options));
         }
 
         if (reasons.Count == 0 && history is { Problem: null, FatalExits: 0, Sightings: [], State: null })
@@ -34,13 +37,14 @@ internal static partial class RunDiagnosis
     }
 
     /// <summary>What evidently hinders the application, each with its remedy.</summary>
-    public static List<string> Obstacles(ClientFacts client, string log)
+    public static List<string> Obstacles(ClientFacts client, string log, CheckOptions options)
     {
         List<string> found = [.. client.Refusals];
         if (client.MissingTopics is [var first, ..] missing)
         {
+            string asOutput = options.IgnoredTopics.Contains(first) ? "" : $", or for an output, add --output {first}";
             found.Add($"It asked for {Wording.List(missing)}, which the broker does not have and was not asked to create. "
-                + $"Add --create-topic {first}, or for an output, add --output {first}.");
+                + $"Add --create-topic {first}{asOutput}.");
         }
 
         if (MissingType().IsMatch(log))
@@ -51,16 +55,36 @@ internal static partial class RunDiagnosis
         return found;
     }
 
-    // A warning shows that the check has a schema already.
-    private static string FormatAdvice(History history) => history.SampleWarnings.Count > 0
-        ? UnprefixedAdvice
-        : $"For Avro or Protobuf, give the schema with --from. {UnprefixedAdvice}";
+    /// <summary>How to send the inputs as requests, as the end of a sentence. Some options need an input topic.</summary>
+    public static string RequestOptions(CheckOptions options)
+    {
+        string?[] given =
+        [
+            options.IsOrdered ? "--ordered" : null,
+            options.ValueFormat == PayloadFormat.Auto ? null : "--value-format",
+            options.ValueMessage is null ? null : "--value-message",
+        ];
+        List<string> refused = [.. given.OfType<string>()];
+        return "add --post URL or --send COMMAND" + (refused.Count == 0 ? "" : $", and remove {Wording.List(refused)}");
+    }
+
+    private static string FormatAdvice(History history, CheckOptions options)
+    {
+        // --value-format needs an input topic.
+        if (options.HasRequests)
+        {
+            return SchemaAdvice;
+        }
+
+        // A warning shows that the check has a schema already.
+        return history.SampleWarnings.Count > 0 ? UnprefixedAdvice : $"{SchemaAdvice} {UnprefixedAdvice}";
+    }
 
     private static string UsualReasons(History history, CheckOptions options, bool hasLoggedId)
     {
         if (history.Client.Writes.Count > 0)
         {
-            return $"Put the placeholder into a field that the application copies to its output. {FormatAdvice(history)}";
+            return $"Put the placeholder into a field that the application copies to its output. {FormatAdvice(history, options)}";
         }
 
         if (history.InputTopic == History.Requests)
@@ -74,7 +98,7 @@ internal static partial class RunDiagnosis
         int committed = history.Inputs.Count(input => input.State == InputState.Committed);
         string decoding = hasLoggedId
             ? "Its log has the ids of inputs, so read what it says about them."
-            : $"A framework may skip records without a type header. {TypeHeaderAdvice} {FormatAdvice(history)}";
+            : $"A framework may skip records without a type header. {TypeHeaderAdvice} {FormatAdvice(history, options)}";
         return $"It committed {committed} of {history.Inputs.Count} inputs. {PrepareAdvice} {outputs} "
             + $"{decoding} For late outputs, raise --settle.";
     }

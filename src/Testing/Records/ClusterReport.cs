@@ -30,6 +30,7 @@ internal static class ClusterReport
             text.Append("The last warnings of the brokers:\n").AppendJoin("", loggedWarnings.Select(line => $"  {line}\n"));
         }
 
+        text.Append(Report.RegistryFaults(kafka));
         return text.Append(Report.FailedRequests(traffic)).Append(Report.Requests(traffic)).ToString().TrimEnd();
     }
 

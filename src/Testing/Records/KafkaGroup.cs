@@ -207,7 +207,7 @@ public sealed class KafkaGroup
         {
             string headline = $"{wish()} {patience}. {cause?.Invoke()}".TrimEnd();
             throw _kafka.Fail(
-                $"{headline}\n{Describe(state)}{OtherGroups(state)}{Report.Requests(_kafka.Traffic, request => request.Group == Name)}");
+                $"{headline}\n{Describe(state)}{OtherGroups(state)}{Report.Requests(_kafka, request => request.Group == Name)}");
         }
 
         return state!;

@@ -1,4 +1,6 @@
 using System.Text;
+using Compat.Brokers.Clients;
+using Compat.Brokers.Faults;
 using Compat.Replication.Metadata;
 
 namespace Compat.Testing.Records;
@@ -31,13 +33,14 @@ internal static class Report
         ? $"There is no partition {topic}-{partition}: {topic} has {Count(image.Partitions.Length, "partition")}, and the first is 0."
         : $"There is no topic {topic}{Others(topics)}.";
 
-    /// <summary>The last matching requests, or those of all clients if none matches. Other failed requests follow them.</summary>
-    public static string Requests(IReadOnlyList<KafkaRequest> traffic, Func<KafkaRequest, bool> isOfInterest)
+    /// <summary>The last matching requests, or those of all clients if none matches. Other failures and faults follow them.</summary>
+    public static string Requests(TestKafka kafka, Func<KafkaRequest, bool> isOfInterest)
     {
+        IReadOnlyList<KafkaRequest> traffic = kafka.Traffic;
         KafkaRequest[] found = [.. traffic.Where(isOfInterest)];
         IReadOnlyList<KafkaRequest> listed = found.Length > 0 ? found : traffic;
         string whose = found.Length > 0 ? "about it" : "of clients, none of them about it";
-        return Requests(listed, whose) + FailedRequests(traffic.Except(listed.TakeLast(MaxLines)));
+        return Requests(listed, whose) + FailedRequests(traffic.Except(listed.TakeLast(MaxLines))) + RegistryFaults(kafka);
     }
 
     /// <summary>The last request of each kind of error or fault. Fetches, heartbeats and retries would soon push it out of a list.</summary>
@@ -51,6 +54,15 @@ internal static class Report
                 .Reverse(),
         ];
         return failed.Length == 0 ? "" : Requests(failed, "with an error or a fault");
+    }
+
+    /// <summary>The last faults that have hit the schema registry, whose requests are not in the traffic.</summary>
+    public static string RegistryFaults(TestKafka kafka)
+    {
+        IReadOnlyList<Fault> faults = kafka.TrafficLog.RegistryFaults.WithHits;
+        IEnumerable<string> lines = faults.TakeLast(MaxLines)
+            .Select(fault => $"The fault that {FaultText.Describe(fault)} has hit {Count(fault.Hits, "request")}.");
+        return faults.Count == 0 ? "" : $"The last faults in the schema registry:\n{Lines(lines)}";
     }
 
     /// <summary>The last requests of all clients.</summary>

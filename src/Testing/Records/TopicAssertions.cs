@@ -277,5 +277,5 @@ internal sealed class TopicAssertions(TestKafka kafka, TopicRange wantedRange, b
         + Report.Topic(kafka.Client.LatestImage?.Topics, _range, nearest, count)
         + OpenTransactions
         + trail
-        + Report.Requests(kafka.Traffic, request => request.Topics.Contains(_range.Topic)));
+        + Report.Requests(kafka, request => request.Topics.Contains(_range.Topic)));
 }

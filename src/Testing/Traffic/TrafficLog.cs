@@ -15,6 +15,8 @@ internal sealed class TrafficLog(Action<string> warn)
 
     public KeyHashes Hashes { get; } = new(warn);
 
+    public RegistryFaultLog RegistryFaults { get; } = new();
+
     /// <summary>The requests in the order in which they were answered.</summary>
     public IReadOnlyList<KafkaRequest> All
     {
@@ -27,10 +29,11 @@ internal sealed class TrafficLog(Action<string> warn)
         }
     }
 
-    /// <summary>Forgets the requests and the owed retries of an earlier test.</summary>
+    /// <summary>Forgets the requests, the registry's faults and the owed retries of an earlier test.</summary>
     public void Clear()
     {
         Writes.ForgetRetries();
+        RegistryFaults.Clear();
         lock (_lock)
         {
             _requests.Clear();

@@ -38,6 +38,29 @@ public sealed class SinkTests
 }
 
 [Trait("Needs", "Time")]
+public sealed class SameTopicTests
+{
+    private static readonly string[] Options = ["--output", "orders", "--count", "21", "--settle", "5s"];
+
+    [Fact]
+    public async Task Answers_in_the_input_topic_are_counted_without_the_inputs()
+    {
+        using var check = new CheckCall();
+        await check.RunAsync(0, [.. Only("no-faults"), .. Options, .. Worker("answers-in-orders")]);
+        Assert.Contains("21 had 1 output in orders", check.Output);
+    }
+
+    [Fact]
+    [Trait("Runs", "Weekly")]
+    public async Task Lost_answer_in_the_input_topic_is_found()
+    {
+        using var check = new CheckCall();
+        await check.RunAsync(1, [.. Only("kill-after-commit"), .. Options, .. Worker("answers-in-orders", "commits-first")]);
+        check.AssertFinding("kill-after-commit", "lost", "StoreOffset");
+    }
+}
+
+[Trait("Needs", "Time")]
 public sealed class StateCommandTests
 {
     [Theory]

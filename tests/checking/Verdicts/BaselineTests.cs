@@ -42,6 +42,31 @@ public sealed class BaselineTests
         Assert.Contains("ids appeared in invoices", new Baseline(Complete, Options with { Outputs = ["bills"] }).FindProblem());
 
     [Fact]
+    public void Answers_in_the_input_topic_count_with_the_advised_option()
+    {
+        History history = Outputs().AlsoIn("orders", 0, 1, 2, 3);
+        Assert.Contains("use --output orders.", new Baseline(history, Options).FindProblem());
+        Assert.Null(new Baseline(history, Options with { Outputs = ["orders"] }).FindProblem());
+    }
+
+    [Fact]
+    public void Ignored_topic_is_not_advised_as_an_output()
+    {
+        string? problem = new Baseline(Complete, Options with { IgnoredTopics = ["invoices"] }).FindProblem();
+        Assert.Contains("remove --ignore-topic invoices", problem);
+        Assert.DoesNotContain("--output", problem);
+    }
+
+    [Fact]
+    public void Service_is_not_advised_to_ignore_its_only_topic()
+    {
+        History history = Complete.AlsoIn(History.Results, 0, 1, 2, 3);
+        var options = Options with { Send = "call", Results = "query" };
+        Assert.Empty(new Baseline(history, options).IgnoreAdvice("invoices"));
+        Assert.NotEmpty(new Baseline(history.AlsoIn("log", 0, 1, 2, 3), options).IgnoreAdvice("log"));
+    }
+
+    [Fact]
     public void Outputs_without_ids_are_explained_with_the_topics_in_use() =>
         Assert.Contains("read orders and wrote invoices", new Baseline(Outputs(), Options).FindProblem());
 

@@ -65,6 +65,27 @@ public sealed class RunDiagnosisTests
         Assert.DoesNotContain("--from", text);
     }
 
+    [Theory]
+    [InlineData("")]
+    [InlineData("Unknown magic byte")]
+    public void Service_with_requests_is_not_advised_to_give_a_value_format(string log) => Assert.DoesNotContain(
+        "--value-format", RunDiagnosis.Explain("No output.", Planted.Outputs(), log, Planted.Options with { Send = "call" }));
+
+    [Fact]
+    public void Missing_topic_that_is_ignored_is_not_advised_as_an_output()
+    {
+        var options = Planted.Options with { IgnoredTopics = ["log"] };
+        List<string> obstacles = RunDiagnosis.Obstacles(Silent with { MissingTopics = ["log"] }, "", options);
+        Assert.EndsWith("Add --create-topic log.", Assert.Single(obstacles));
+    }
+
+    [Fact]
+    public void Advice_to_send_requests_names_the_options_that_prevent_it()
+    {
+        Assert.EndsWith("--send COMMAND", RunDiagnosis.RequestOptions(Planted.Options));
+        Assert.EndsWith("and remove --ordered", RunDiagnosis.RequestOptions(Planted.Options with { IsOrdered = true }));
+    }
+
     private static string Explain(ClientFacts client, string log = "", string? results = null) =>
         RunDiagnosis.Explain("No output.", Planted.Outputs() with { Client = client }, log, Planted.Options with { Results = results });
 }

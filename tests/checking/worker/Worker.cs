@@ -16,6 +16,7 @@ internal sealed class Worker(string[] traits, CancellationToken stopping) : IDis
     private const int SwappedOffset = 8;
     private const int PostAttempts = 10;
     private const int WriteAttempts = 200;
+    private const string AnswerHeader = "answer";
     private const string DeadLetters = "orders.dead";
     private const string Retries = "orders.retry";
 
@@ -109,7 +110,11 @@ internal sealed class Worker(string[] traits, CancellationToken stopping) : IDis
     private void Handle(IConsumer<byte[], byte[]> consumer, ConsumeResult<byte[], byte[]> order)
     {
         TopicPartitionOffset[] next = [new(order.TopicPartition, order.Offset + (traits.Contains("commits-too-low") ? 0 : 1))];
-        if (traits.Contains("transactions"))
+        if (order.Message.Headers.TryGetLastBytes(AnswerHeader, out _))
+        {
+            consumer.Commit(next);
+        }
+        else if (traits.Contains("transactions"))
         {
             _producer.BeginTransaction();
             Write(order.Message.Key, order.Message.Value);
@@ -316,6 +321,13 @@ internal sealed class Worker(string[] traits, CancellationToken stopping) : IDis
             }
 
             byte[] invoice = InvoiceOf(value);
+            if (traits.Contains("answers-in-orders"))
+            {
+                Headers headers = [new Header(AnswerHeader, [])];
+                _producer.ProduceAsync("orders", new() { Key = key, Value = invoice, Headers = headers }).GetAwaiter().GetResult();
+                return;
+            }
+
             _producer.ProduceAsync("invoices", new() { Key = key, Value = invoice }).GetAwaiter().GetResult();
             if (Array.Find(["shipments", "invoices"], topic => traits.Contains($"unchecked-{topic}")) is { } second)
             {
