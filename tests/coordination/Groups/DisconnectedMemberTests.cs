@@ -15,14 +15,9 @@ public sealed class DisconnectedMemberTests : IDisposable
     private static readonly byte[] Assignment = [0, 0, 0, 0, 0, 1, 0, 1, (byte)'t', 0, 0, 0, 1, 0, 0, 0, 0, 255, 255, 255, 255];
 
     private readonly List<Connection> _connections = [];
-    private readonly CoordinatorFixture _fixture;
+    private CoordinatorFixture _fixture;
 
-    public DisconnectedMemberTests()
-    {
-        var connections = new ProcessConnections();
-        connections.Add(1, () => _connections.ConvertAll(each => new ConnectionUse(each, Member: null, each.Fetches ? [Held] : [])));
-        _fixture = new(new GroupCoordinatorConfig { InitialRebalanceDelayMs = 0, DisconnectedMemberTimeoutMs = TimeoutMs }, connections: connections);
-    }
+    public DisconnectedMemberTests() => _fixture = Start(initialDelayMs: 0);
 
     [Theory]
     [InlineData(null, 1)]
@@ -147,9 +142,11 @@ public sealed class DisconnectedMemberTests : IDisposable
     [Fact]
     public async Task Members_that_start_together_each_get_a_partition_in_their_first_response()
     {
+        _fixture.Dispose();
+        _fixture = Start(StepMs);
         Task<ConsumerGroupHeartbeatResponse>[] joins = [BeatAsync("a", Open(), isHeld: true), BeatAsync("b", Open(), isHeld: true)];
 
-        await CountMembersAfterAsync(StepMs);
+        await CountMembersAfterAsync(2 * StepMs);
 
         ConsumerGroupHeartbeatResponse[] responses = await Task.WhenAll(joins);
         Assert.Equal([0, 1], responses.Select(response => Assert.Single(Assert.Single(response.Assignment!.TopicPartitions).Partitions)).Order());
@@ -171,6 +168,13 @@ public sealed class DisconnectedMemberTests : IDisposable
     public void Dispose() => _fixture.Dispose();
 
     private static GroupRequestContext ContextOf(Connection connection, short version) => CoordinatorFixture.Context(version) with { Connection = connection };
+
+    private CoordinatorFixture Start(int initialDelayMs)
+    {
+        var connections = new ProcessConnections();
+        connections.Add(1, () => _connections.ConvertAll(each => new ConnectionUse(each, Member: null, each.Fetches ? [Held] : [])));
+        return new(new GroupCoordinatorConfig { InitialRebalanceDelayMs = initialDelayMs, DisconnectedMemberTimeoutMs = TimeoutMs }, connections: connections);
+    }
 
     private Connection Open(bool fetches = false)
     {

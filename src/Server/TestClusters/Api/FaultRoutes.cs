@@ -40,7 +40,7 @@ internal static class FaultRoutes
         }
         catch (TimeoutException e)
         {
-            throw ControlException.Assertion($"{e.Message}\n{Report.Requests(cluster.Kafka.Traffic).TrimEnd()}");
+            throw ControlException.Assertion($"{e.Message}\n{Report.RegistryFaults(cluster.Kafka)}{Report.Requests(cluster.Kafka.Traffic).TrimEnd()}");
         }
     }
 }
