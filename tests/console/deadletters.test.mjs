@@ -55,7 +55,7 @@ test("a framework's dead letters are found, and those of a search go back", asyn
     await page.getByText('Sent 1 record back.').waitFor();
     assert.match(await read(), /^1 rice ;(?!\d)/);
 
-    await page.goto(`${broker.url}#/dead-letters`);
+    await page.getByRole('navigation').getByRole('link', { name: 'Dead letters' }).click();
     await page.getByRole('region', { name: 'failed' }).getByRole('button', { name: 'Send back…' }).click();
     await dialog.getByLabel('To topic').fill('nowhere');
     await dialog.getByText('2 stay: there is no topic nowhere.').waitFor();

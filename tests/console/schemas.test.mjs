@@ -12,6 +12,13 @@ test('the page registers a file, says why a change is incompatible, and register
     const dialog = page.getByRole('dialog');
     await page.getByRole('button', { name: 'Register a schema…' }).click();
     await dialog.getByLabel('Subject').fill('orders-value');
+    const proto = { name: 'order.proto', mimeType: 'text/plain', buffer: Buffer.from('syntax = "proto3"; message Order {}') };
+    await dialog.locator('input[type=file]').setInputFiles(proto);
+    await dialog.getByText('of the type PROTOBUF').waitFor();
+    assert.equal(await dialog.locator('input[type=file]').inputValue(), '');
+    await dialog.getByRole('textbox', { name: 'Schema', exact: true }).fill(order());
+    await dialog.getByText('of the type AVRO').waitFor();
+
     const buffer = Buffer.from(`\uFEFF${order()}\r\n`, 'utf16le');
     await dialog.locator('input[type=file]').setInputFiles({ name: 'order.json', mimeType: 'application/json', buffer });
     await confirm(page, /Register it as the first version, of the type AVRO/, 'Register');
@@ -28,4 +35,15 @@ test('the page registers a file, says why a change is incompatible, and register
     await confirm(page, /Register it as a new version/, 'Register');
     await page.getByRole('group', { name: 'Changed lines' }).getByText(/^\+ +"name": "price"/).waitFor();
     assert.deepEqual((await broker.api('GET', 'schemas/orders-value')).versions, [1, 2]);
+
+    const lines = { type: 'record', name: 'Line', fields: [{ name: 'order', type: 'Order' }] };
+    await broker.api('POST', 'schemas/Order', { schema: order() });
+    await broker.api('POST', 'schemas/lines-value', { schema: JSON.stringify(lines) });
+    await broker.api('POST', 'schemas/Order', { schema: order({ name: 'price', type: 'int', default: 0 }) });
+    await page.goto(`${broker.url}#/schemas/lines-value`);
+    await page.getByRole('link', { name: 'Order, version 1' }).waitFor();
+    await page.getByRole('button', { name: 'New version…' }).click();
+    await dialog.getByText('Its import Order is version 1').waitFor();
+    await dialog.getByLabel('Use the latest version of each import').check();
+    await dialog.getByText('Its import Order is version 2').waitFor();
 });

@@ -203,6 +203,16 @@ test('a fault shows on every page until it is ended', async t => {
         await page.getByRole('navigation').getByRole('link', { name }).click();
         await bar.getByText('1 fault is on').waitFor();
     }
-    await bar.getByRole('button', { name: 'End' }).click();
+
+    // A second fault arrives between the click and its request.
+    await page.route(/api\/v1\/faults/, async route => {
+        if (route.request().method() === 'DELETE') await broker.api('POST', 'faults', { api: 'DeleteTopics', drop: true });
+        await route.continue();
+    });
+    await bar.getByRole('button', { name: 'End the fault' }).click();
+    await bar.getByText('DeleteTopics').waitFor();
+    await page.unrouteAll({ behavior: 'wait' });
+    await broker.api('POST', 'faults', { api: 'CreateTopics', drop: true });
+    await bar.getByRole('button', { name: 'End all faults' }).click();
     await bar.waitFor({ state: 'detached' });
 });

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { openPage, startBroker } from './harness.mjs';
+import { confirm } from './confirm.mjs';
+import { openPage, startBroker, until } from './harness.mjs';
 
 test('an open transaction shows what it hides, and its abort frees the readers and fences the producer', async t => {
     const broker = await startBroker(t, { args: ['--brokers', '3'], settings: { 'num.partitions': 3 } });
@@ -42,9 +43,67 @@ except KafkaException as e:
     assert.doesNotMatch(reader.output(), /behind/);
     await dialog.getByRole('button', { name: 'Abort', exact: true }).click();
 
-    await page.getByText('No open transactions').waitFor();
+    await page.getByText('is aborted, and its producer is fenced').waitFor();
+    await page.mouse.move(0, 0);
+    await page.getByText('No open transactions', { exact: true }).waitFor();
     for (const partition of [0, 1, 2]) await reader.printed(new RegExp(`got behind-${partition}`));
     assert.doesNotMatch(reader.output(), /uncommitted/);
     producer.child.stdin.end('\n');
     await producer.printed(/refused: .*FENCED/);
+});
+
+test('cards keep their places under the pointer, and the message of an abort ends with the next transaction', async t => {
+    const broker = await startBroker(t);
+    const producers = broker.python(t, `
+from confluent_kafka import Producer
+def create(id):
+    producer = Producer({'bootstrap.servers': BOOTSTRAP, 'transactional.id': id, 'transaction.timeout.ms': 600000})
+    producer.init_transactions()
+    return producer
+def begin(producer):
+    producer.begin_transaction()
+    producer.produce('orders', 'uncommitted')
+    producer.flush()
+    return producer
+first, second = begin(create('first')), begin(create('second'))
+input()
+first.commit_transaction()
+input()
+begin(first)
+input()
+successor = begin(create('second'))
+input()`);
+    const proceed = () => producers.child.stdin.write('\n');
+    const page = await openPage(t, broker, '#/transactions');
+    const ids = () => page.getByRole('heading', { level: 2 }).allInnerTexts();
+    const abortOf = (/** @type {string} */ name) => page.getByRole('region', { name }).getByRole('button', { name: 'Abort…' });
+    await abortOf('second').waitFor();
+    await abortOf('first').hover();
+
+    proceed();
+    await page.getByText('no longer listed').waitFor();
+    assert.ok(await abortOf('first').isDisabled());
+    proceed();
+    await page.getByText('no longer listed').waitFor({ state: 'detached' });
+    assert.deepEqual(await ids(), ['first', 'second']);
+    await page.mouse.move(0, 0);
+    await until('the oldest first', async () => (await ids())[0] === 'second');
+
+    await abortOf('second').click();
+    await confirm(page, /Abort the transaction of "second"/, 'Abort');
+    const message = page.getByText('is aborted, and its producer is fenced');
+    await message.waitFor();
+    proceed();
+    await message.waitFor({ state: 'detached' });
+});
+
+test('empty lists say that the rights may hide transactions and clients', async t => {
+    const broker = await startBroker(t, { settings: { 'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer' } });
+    const page = await openPage(t, broker, '#/transactions');
+    await page.getByText('No open transactions, as far as you may see').waitFor();
+    await page.getByText('Some transactions may be hidden').waitFor();
+    await page.goto(`${broker.url}#/requests?failed&q=nothing`);
+    await page.getByText('No request matches, as far as you may see').waitFor();
+    await page.getByRole('navigation').getByRole('link', { name: 'Clients' }).click();
+    await page.getByText('Some clients and requests may be hidden').waitFor();
 });

@@ -11,20 +11,30 @@ namespace Compat.Operations.Evolution;
 internal sealed record SchemaDraft(RemoteSchema Schema, RemoteSchemas Imports)
 {
     /// <summary>
-    /// A text without files around it. An import means the latest version of the subject from which the subject's latest version
-    /// imports it, or else of the subject with the import's name.
+    /// A text without files around it. An import keeps the subject and the version that it has in an earlier version of the schema.
+    /// A new import means the latest version of the subject with its name.
     /// </summary>
+    /// <param name="registry">The registry.</param>
+    /// <param name="subject">The schema's subject.</param>
+    /// <param name="outline">The text.</param>
+    /// <param name="basedOn">The earlier version, or <see cref="RegistryClient.Latest"/>.</param>
+    /// <param name="updatesImports">Whether the earlier imports move to the latest versions of their subjects.</param>
     /// <exception cref="SchemaException">The syntax is invalid.</exception>
-    public static SchemaDraft OfText(RemoteSchemas registry, string subject, SchemaOutline outline)
+    public static SchemaDraft OfText(RemoteSchemas registry, string subject, SchemaOutline outline, int basedOn, bool updatesImports)
     {
         RegistryClient client = registry.Client;
         bool exists = outline.Needed.Count > 0 && client.ListVersions(subject).Count > 0;
-        IReadOnlyList<RemoteReference> earlier = exists ? client.Get(subject, RegistryClient.Latest).References : [];
+        IReadOnlyList<RemoteReference> earlier = exists ? client.Get(subject, basedOn).References : [];
         List<RemoteReference> references = [];
         foreach (string name in outline.Needed)
         {
-            string source = earlier.FirstOrDefault(reference => reference.Name == name)?.Subject ?? name;
-            if (client.ListVersions(SubjectNames.Resolve(subject, source)) is [.., var latest])
+            RemoteReference? known = earlier.FirstOrDefault(reference => reference.Name == name);
+            string source = known?.Subject ?? name;
+            if (known is not null && !updatesImports)
+            {
+                references.Add(known);
+            }
+            else if (client.ListVersions(SubjectNames.Resolve(subject, source)) is [.., var latest])
             {
                 references.Add(new RemoteReference(name, source, latest));
             }

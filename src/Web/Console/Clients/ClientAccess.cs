@@ -14,6 +14,11 @@ internal sealed class ClientAccess(Caller caller)
     private readonly bool _seesAll = caller.MayCluster(AclOperation.Describe);
     private readonly bool _isAdministrator = caller.MayCluster(AclOperation.Alter);
 
+    /// <summary>Whether the caller's rights can hide a client, a request or a trouble.</summary>
+    public static bool IsRestricted(ConsoleCall call) => !call.Caller.MayCluster(AclOperation.Describe)
+        || !DescribeRights.CoverAll(call, AclResourceType.Topic)
+        || !DescribeRights.CoverAll(call, AclResourceType.Group);
+
     /// <summary>Removes from a report what the caller may not know, and returns false if that is all of it.</summary>
     public bool Filter(ConnectionReport connection, ClientQuery query)
     {

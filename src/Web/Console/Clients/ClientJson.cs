@@ -11,11 +11,12 @@ namespace Compat.Web.Console.Clients;
 [JsonSerializable(typeof(ClientsPart))]
 internal sealed partial class ClientJson : JsonSerializerContext;
 
-internal sealed record ClientListReply(IReadOnlyList<ListedClient> Clients, int Total, IReadOnlyList<MissingBroker> Unanswered);
+/// <summary>A list is restricted if the caller's rights can hide a part of it.</summary>
+internal sealed record ClientListReply(IReadOnlyList<ListedClient> Clients, int Total, IReadOnlyList<MissingBroker> Unanswered, bool Restricted);
 
 internal sealed record NewestClientsReply(IReadOnlyList<ListedClient> Clients, int Total);
 
-internal sealed record RequestListReply(IReadOnlyList<RequestReport> Requests, int Total, IReadOnlyList<MissingBroker> Unanswered);
+internal sealed record RequestListReply(IReadOnlyList<RequestReport> Requests, int Total, IReadOnlyList<MissingBroker> Unanswered, bool Restricted);
 
 /// <summary>A broker whose clients are missing.</summary>
 internal sealed record MissingBroker(int Broker, string Reason);

@@ -43,7 +43,7 @@ internal static class ClientRoutes
             .Where(client => group is null || client.Groups.Contains(group))
             .Where(client => text is null || Has(client, text))
             .ToList();
-        var reply = new ClientListReply(ToListed(clients.Take(limit)), clients.Count, all.Unanswered);
+        var reply = new ClientListReply(ToListed(clients.Take(limit)), clients.Count, all.Unanswered, ClientAccess.IsRestricted(call));
         await call.ReplyAsync(reply, ClientJson.Default.ClientListReply);
     }
 
@@ -59,8 +59,9 @@ internal static class ClientRoutes
                 throw ConsoleException.Unavailable($"The brokers that answered know no client {quoted}. {missing.Reason}");
             }
 
+            string scope = ClientAccess.IsRestricted(call) ? " that you may see" : "";
             throw ConsoleException.NotFound(
-                $"There is no client {quoted}. A closed connection is kept for up to {ConnectedClients.ClosedMs / 60_000} minutes.");
+                $"There is no client {quoted}{scope}. A closed connection is kept for up to {ConnectedClients.ClosedMs / 60_000} minutes.");
         }
 
         // Ports are the only order of open connections that stays the same from one read to the next.
@@ -92,7 +93,8 @@ internal static class ClientRoutes
             .Where(request => group is null || request.Group == group)
             .Where(request => text is null || Has(request, text)));
         List<RequestReport> newest = [.. requests.OrderByDescending(request => request.LastAt).Take(limit)];
-        await call.ReplyAsync(new RequestListReply(newest, requests.Count, all.Unanswered), ClientJson.Default.RequestListReply);
+        var reply = new RequestListReply(newest, requests.Count, all.Unanswered, ClientAccess.IsRestricted(call));
+        await call.ReplyAsync(reply, ClientJson.Default.RequestListReply);
     }
 
     private static List<ListedClient> ToListed(IEnumerable<ClientSummary> clients) =>

@@ -87,13 +87,14 @@ internal sealed class DeadLetterCount(string topic, string version, RedriveProgr
                 }
 
                 index = _causes.Count;
-                _causes.Add(new DeadLetterCause(letter.Group, source, letter.Reason, Deliveries: 0, Count: 0, Newest: 0));
+                _causes.Add(new DeadLetterCause(letter.Group, source, letter.Reason, letter.Deliveries, letter.Deliveries, Count: 0, Newest: 0));
             }
 
             DeadLetterCause cause = _causes[index];
             _causes[index] = cause with
             {
                 Count = cause.Count + 1,
+                MinDeliveries = Math.Min(cause.MinDeliveries, letter.Deliveries),
                 Deliveries = Math.Max(cause.Deliveries, letter.Deliveries),
                 Newest = Math.Max(cause.Newest, letter.Record.Timestamp),
             };

@@ -6,6 +6,7 @@ namespace Compat.Web.Console.DeadLetters;
 
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, GenerationMode = JsonSourceGenerationMode.Metadata)]
 [JsonSerializable(typeof(DeadLetterList))]
+[JsonSerializable(typeof(ProbeReply))]
 [JsonSerializable(typeof(RedriveRequest))]
 [JsonSerializable(typeof(RedrivePlan))]
 internal sealed partial class DeadLetterJson : JsonSerializerContext;
@@ -17,6 +18,9 @@ internal sealed record DeadLetterList(IReadOnlyList<DeadLetterTopic> Topics, IRe
     public IReadOnlyList<FrameworkTopic>? Frameworks { get; init; }
 }
 
+/// <summary>Whether a framework's dead letters are found so far. False does not prove that there are none.</summary>
+internal sealed record ProbeReply(bool Found);
+
 /// <summary>A topic with the dead letters of a framework, and the value of <c>headers</c> that reads them.</summary>
 internal sealed record FrameworkTopic(string Topic, string Headers);
 
@@ -27,8 +31,8 @@ internal sealed record DeadLetterTopic(string Topic, long Waiting, long SentBack
     public IReadOnlyList<string>? Missing { get; init; }
 }
 
-/// <summary>The dead letters with one group, source and reason. Deliveries and the newest timestamp are their maximums.</summary>
-internal sealed record DeadLetterCause(string Group, string Source, string Reason, int Deliveries, long Count, long Newest);
+/// <summary>The dead letters with one group, source and reason. Their delivery counts are from MinDeliveries to Deliveries.</summary>
+internal sealed record DeadLetterCause(string Group, string Source, string Reason, int MinDeliveries, int Deliveries, long Count, long Newest);
 
 /// <summary>The options of <c>compat redrive</c>. Each is a text, a number or a flag, and DropHeader may be an array.</summary>
 internal sealed record RedriveRequest(

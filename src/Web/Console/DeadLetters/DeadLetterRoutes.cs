@@ -12,7 +12,8 @@ internal sealed class DeadLetterRoutes(DeadLetterCounts all)
 {
     public void Add(RouteTable routes)
     {
-        routes.Get("dead-letters", call => call.Flag("frameworks") ? FrameworkTopics.ReplyAsync(call) : ListAsync(call, only: null));
+        routes.Get("dead-letters", AnswerAsync);
+        routes.Get(FrameworkProbe.PartRoute, new FrameworkProbe().AnswerPartAsync).IsForBrokers = true;
         routes.Get("dead-letters/{topic}", call => ListAsync(call, call.Topic(AclOperation.Read)));
         routes.Post("dead-letters/{topic}/redrive", call => new RedriveCall(call).RunAsync());
     }
@@ -29,6 +30,16 @@ internal sealed class DeadLetterRoutes(DeadLetterCounts all)
             Names = [new LinkedName(count.Topic, Problem.LinkTo("topics", count.Topic))],
             Action = call.Caller.CanSendBack ? new ProblemAction("Send back…", $"dead-letters?send={ConsoleCall.Escape(count.Topic)}") : null,
         });
+    }
+
+    private Task AnswerAsync(ConsoleCall call)
+    {
+        if (call.Flag("probe"))
+        {
+            return FrameworkProbe.ReplyAsync(call);
+        }
+
+        return call.Flag("frameworks") ? FrameworkTopics.ReplyAsync(call) : ListAsync(call, only: null);
     }
 
     private async Task ListAsync(ConsoleCall call, TopicImage? only)

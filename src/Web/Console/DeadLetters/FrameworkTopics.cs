@@ -11,14 +11,15 @@ namespace Compat.Web.Console.DeadLetters;
 /// <summary>Finds the topics whose first record has a framework's dead-letter headers. It reads every topic, so no page polls it.</summary>
 internal static class FrameworkTopics
 {
-    private const int MaxTopics = 1000;
+    public const int MaxTopics = 1000;
+
     private const int MaxSeconds = 10;
 
     public static async Task ReplyAsync(ConsoleCall call)
     {
         call.CountSearch();
         string? only = call.Query("topic");
-        List<TopicImage> topics = [.. call.Image.Topics.ByName.Values.Where(IsWanted).OrderBy(topic => topic.Name, StringComparer.Ordinal)];
+        List<TopicImage> topics = [.. CandidatesOf(call).Where(topic => only is null || only == topic.Name)];
         List<FrameworkTopic> found = [];
         int examined = 0;
         using var deadline = new CancellationTokenSource(TimeSpan.FromSeconds(MaxSeconds), call.Host.Time);
@@ -44,10 +45,12 @@ internal static class FrameworkTopics
             ? []
             : [$"Only {examined} of {topics.Count} topics were examined for the dead letters of frameworks."];
         await call.ReplyAsync(new DeadLetterList([], missing) { Frameworks = found }, DeadLetterJson.Default.DeadLetterList);
-
-        bool IsWanted(TopicImage topic) =>
-            (only is null || only == topic.Name) && !TopicName.IsInternal(topic.Name) && call.Caller.MayTopic(AclOperation.Read, topic.Name);
     }
+
+    /// <summary>The topics that the caller may read, by name.</summary>
+    public static IEnumerable<TopicImage> CandidatesOf(ConsoleCall call) => call.Image.Topics.ByName.Values
+        .Where(topic => !TopicName.IsInternal(topic.Name) && call.Caller.MayTopic(AclOperation.Read, topic.Name))
+        .OrderBy(topic => topic.Name, StringComparer.Ordinal);
 
     private static async Task<StoredRecord?> ReadFirstAsync(ConsoleCall call, TopicImage topic, CancellationToken cancellation)
     {

@@ -57,7 +57,11 @@ internal sealed class GroupDetail
 
         // Between the runs of a failing consumer, only its former members tell what the group reads.
         IEnumerable<string> formerTopics = report.Departures.SelectMany(departure => departure.Held).Select(held => held.Topic).Distinct();
-        foreach (string topic in report.Topics.Count > 0 ? report.Topics : formerTopics)
+        IEnumerable<string> topics = report.Topics.Count > 0 ? report.Topics : formerTopics;
+
+        // The next member reads all partitions of these topics, also those without an offset.
+        IEnumerable<string> committedTopics = Members.Count == 0 ? report.Offsets.Select(offset => offset.Topic) : [];
+        foreach (string topic in topics.Union(committedTopics))
         {
             for (int index = 0; index < PartitionsOf(topic).Length; index++)
             {

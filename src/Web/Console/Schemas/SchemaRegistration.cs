@@ -1,3 +1,4 @@
+using System.Text.Json;
 using Compat.Operations.Evolution;
 using Compat.Operations.Sending;
 using Compat.Schemas.Formats;
@@ -14,13 +15,16 @@ namespace Compat.Web.Console.Schemas;
 internal sealed class SchemaRegistration(ConsoleCall call)
 {
     private const string ListenersSetting = "schema.registry.listeners";
+    private const string WritableMode = "READWRITE";
     private const int MaxNamedChanges = 10;
 
     /// <summary>The first registration creates the registry's topic.</summary>
     private const int TimeoutSeconds = 30;
 
     private readonly string _subject = call.Path("subject");
-    private readonly RemoteSchemas _registry = new CallSchemas(call) { Timeout = TimeSpan.FromSeconds(TimeoutSeconds) }.Schemas;
+    private readonly CallSchemas _connection = new(call) { Timeout = TimeSpan.FromSeconds(TimeoutSeconds) };
+
+    private RemoteSchemas Registry => _connection.Schemas;
 
     public async Task RunAsync()
     {
@@ -57,13 +61,37 @@ internal sealed class SchemaRegistration(ConsoleCall call)
         return new ConsoleException(409, "INCOMPATIBLE_SCHEMA", string.Join('\n', lines));
     }
 
+    /// <summary>The registry's verdict on compatibility ignores the mode, which refuses only the registration.</summary>
+    private void DemandWritableMode(SubjectVerdict verdict)
+    {
+        if (!call.Host.HasSchemas)
+        {
+            return;
+        }
+
+        // A subject may be an alias, and the mode is that of its target.
+        string target = verdict.Versions.Count == 0 ? _subject : Registry.Client.Get(_subject, RegistryClient.Latest).Subject ?? _subject;
+        using JsonDocument reply = _connection.Send($"/mode/{ConsoleCall.Escape(target)}?defaultToGlobal=true");
+        if (reply.Deserialize(SubjectPeerJson.Default.RegisteredMode)?.Mode is { } mode and not WritableMode)
+        {
+            string message = $"{target} is in the mode {mode}, so the console cannot add a version. Set the mode {WritableMode} in the registry.";
+            throw new ConsoleException(422, "SCHEMA_REGISTRY_ERROR", message);
+        }
+    }
+
     private (string Plan, SchemaPlan Details) CheckAndRegister(SchemaProposal proposal)
     {
-        var draft = SchemaDraft.OfText(_registry, _subject, OutlineOf(proposal));
-        SubjectVerdict verdict = new SubjectCheck(_registry).Run(_subject, draft);
+        int basedOn = (int)(proposal.BasedOn.InRange("basedOn", 1, int.MaxValue) ?? RegistryClient.Latest);
+        var draft = SchemaDraft.OfText(Registry, _subject, OutlineOf(proposal), basedOn, proposal.LatestImports);
+        SubjectVerdict verdict = new SubjectCheck(Registry).Run(_subject, draft);
         string imports = string.Concat(draft.Schema.References.Select(
             reference => $" Its import {reference.Name} is version {reference.Version} of {reference.Subject}."));
         call.Expect("The subject or an import", $"{verdict.Level} {string.Join(',', verdict.Versions)}{imports}");
+        if (verdict.KnownVersion is null)
+        {
+            DemandWritableMode(verdict);
+        }
+
         if (verdict.RefusesRegistration)
         {
             throw Refusal(verdict);
@@ -74,7 +102,7 @@ internal sealed class SchemaRegistration(ConsoleCall call)
         string plan = verdict.KnownVersion is { } known
             ? $"The schema is already version {known} of {_subject}, so no version is added."
             : $"{verdict.Summary} Register it as {position} version, of the type {type}.";
-        RemoteSchema? registered = call.DryRun ? null : _registry.Client.RegisterVersion(_subject, draft.Schema, normalize: false);
+        RemoteSchema? registered = call.DryRun ? null : Registry.Client.RegisterVersion(_subject, draft.Schema, normalize: false);
         return (plan + imports, new SchemaPlan(type, registered?.Version ?? verdict.KnownVersion, registered?.Id));
     }
 }

@@ -18,6 +18,7 @@ internal sealed partial class SubjectJson : JsonSerializerContext;
 [JsonSerializable(typeof(int[]))]
 [JsonSerializable(typeof(RegisteredVersion))]
 [JsonSerializable(typeof(RegisteredConfig))]
+[JsonSerializable(typeof(RegisteredMode))]
 internal sealed partial class SubjectPeerJson : JsonSerializerContext;
 
 /// <summary>One page of the subjects. The registry's URL is null if this broker has no port for it.</summary>
@@ -43,8 +44,12 @@ internal sealed record VersionReference(string Name, string Subject, int Version
 
 internal sealed record SchemaChanges(IReadOnlyList<string> Lines);
 
-/// <summary>A schema to check or register. Without a type, the file's name or the text decides.</summary>
-internal sealed record SchemaProposal(string? Schema = null, string? Type = null, string? FileName = null);
+/// <summary>
+/// A schema to check or register. Without a type, the file's name or the text decides.
+/// Its imports keep the versions that they have in the version BasedOn, by default the latest, unless LatestImports is set.
+/// </summary>
+internal sealed record SchemaProposal(
+    string? Schema = null, string? Type = null, string? FileName = null, RequestNumber BasedOn = default, bool LatestImports = false);
 
 /// <summary>A dry run has no id, and a version only if the subject already has the schema.</summary>
 internal sealed record SchemaPlan(string Type, int? Version, int? Id) : PlanReply;
@@ -58,3 +63,5 @@ internal sealed record RegisteredVersion(
     IReadOnlyList<VersionReference>? References);
 
 internal sealed record RegisteredConfig(string? CompatibilityLevel);
+
+internal sealed record RegisteredMode(string? Mode);

@@ -152,6 +152,10 @@ internal sealed record ChangeTopicRequest(RequestNumber Partitions, Dictionary<s
 
 internal sealed record EmptyTopicRequest(RequestNumber Partition);
 
-internal sealed record RemovalPlan(long? Records) : PlanReply;
+internal sealed record RemovalPlan(long? Records) : PlanReply
+{
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? Warnings { get; init; }
+}
 
 internal sealed record FiguresRequest(IReadOnlyList<string>? Topics);

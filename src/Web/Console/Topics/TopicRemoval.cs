@@ -1,10 +1,12 @@
 using System.Globalization;
 using Compat.Brokers.Clients;
+using Compat.Brokers.Hosting;
 using Compat.Client.Admin;
 using Compat.Client.Cluster;
 using Compat.Operations.Offsets;
 using Compat.Replication.Metadata;
 using Compat.Web.Console.Api;
+using Compat.Web.Console.Clients;
 using Compat.Web.Console.Groups;
 using Compat.Wire;
 using static Compat.Wire.Messages.ReportGroupsResponse;
@@ -38,11 +40,12 @@ internal sealed class TopicRemoval(FigureReader figureReader, GroupIndexReader g
             call.Expect("The number of records", $"{figures.Records}");
         }
 
+        string? recreation = await WarnOfRecreationAsync(call, name, isInUse: isWritten || readers.Exists(reader => reader.Members > 0));
         string plan = $"Delete the topic {name}{(sees ? $" with {Wording.Count(topic.Partitions.Length, "partition")} and {Records(figures, topic.Partitions.Length)}" : "")}."
             + (readers.Count == 0 ? "" : $" The offsets of {Names(readers)} in it are deleted too.")
             + (isWritten ? " The topic was just written to, and records that still arrive are deleted too." : "")
             + Warning(topic)
-            + (readers.Exists(reader => reader.Members > 0) && call.Host.Config.Topics.AutoCreateEnable ? " A running client may create it again." : "")
+            + (recreation is null ? "" : $" {recreation}")
             + " This cannot be undone.";
         if (!call.DryRun)
         {
@@ -52,7 +55,7 @@ internal sealed class TopicRemoval(FigureReader figureReader, GroupIndexReader g
         await call.ReplyPlanAsync(
             plan,
             ["kafka-topics", "--bootstrap-server", call.Bootstrap, "--delete", "--topic", TopicChange.Pattern(name)],
-            new RemovalPlan(figures.Partitions > 0 ? figures.Records : null),
+            new RemovalPlan(figures.Partitions > 0 ? figures.Records : null) { Warnings = recreation is null ? null : [recreation] },
             TopicJson.Default.RemovalPlan);
     }
 
@@ -96,6 +99,28 @@ internal sealed class TopicRemoval(FigureReader figureReader, GroupIndexReader g
         }
 
         await call.ReplyShellPlanAsync(plan, EmptyCommand(call, ends), new RemovalPlan(figures.Records), TopicJson.Default.RemovalPlan);
+    }
+
+    /// <summary>Null if nothing is likely to create the topic again. A producer that writes rarely is found by its open connection.</summary>
+    private static async Task<string?> WarnOfRecreationAsync(ConsoleCall call, string topic, bool isInUse)
+    {
+        if (!call.Host.Config.Topics.AutoCreateEnable)
+        {
+            return null;
+        }
+
+        ClusterClients clients = await ClusterClients.ReadAsync(call, new ClientQuery { Topic = topic });
+        List<string> producers = [.. clients.Connections.Where(IsProducer).Select(connection => connection.Client.Name).Distinct()];
+        if (producers.Count > 0)
+        {
+            return $"A running producer creates the topic again, with default settings. Stop {Words.List(producers)} first.";
+        }
+
+        bool mayMissClients = clients.Unanswered.Count > 0 || !call.Caller.MayCluster(AclOperation.Describe);
+        return isInUse || mayMissClients ? "A running client may create the topic again, with default settings." : null;
+
+        static bool IsProducer(ConnectionReport connection) =>
+            connection.ClosedAt == 0 && connection.Client.ClientId != ConsoleHost.ClientId && connection.Topics.Exists(each => each.Written > 0);
     }
 
     /// <summary>Adds up the partitions' records, without those that have arrived since their ends were read.</summary>

@@ -71,10 +71,7 @@ internal sealed class BlockedGroups(TransactionParties parties)
         string name = ConsoleException.Quote(transaction.Id);
         string message = $"it waits for transaction {name}, which has been open for {Words.Duration(transaction.AgeMs)} "
             + $"and hides {HeldPartition.DescribeHidden(held)}.";
-        string remedy = transaction.IsOngoing
-            ? $"Commit it in its producer, or abort it. The broker aborts it in {Words.Duration(transaction.LeftMs)}."
-            : "It is decided, and ends when all its partitions can be written. Start the brokers that are down.";
-        Problem problem = findings.Create("open-transaction", message, remedy, new LinkedName(name, "transactions"));
+        Problem problem = findings.Create("open-transaction", message, transaction.Remedy, new LinkedName(name, "transactions"));
         return problem with { Action = new ProblemAction("Show the transaction", "transactions") };
     }
 }

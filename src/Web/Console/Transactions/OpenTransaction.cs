@@ -97,6 +97,26 @@ internal sealed class OpenTransaction
     /// <summary>The producer's client; null if it is not known, or if the caller may not see it.</summary>
     public ClientIdentity? Client { get; set; }
 
+    /// <summary>Whether its producer is known to have closed all its connections.</summary>
+    public bool IsDisconnected { get; set; }
+
+    /// <summary>How it can be ended.</summary>
+    public string Remedy
+    {
+        get
+        {
+            if (!IsOngoing)
+            {
+                return "It is decided, and ends when all its partitions can be written. Start the brokers that are down.";
+            }
+
+            string advice = IsDisconnected
+                ? "Its producer has disconnected. Abort it, or start a producer with the same transactional.id, which aborts it at once."
+                : "Commit it in its producer, or abort it. A new producer with the same transactional.id aborts it at once.";
+            return $"{advice} Otherwise the broker aborts it in {Words.Duration(LeftMs)}.";
+        }
+    }
+
     /// <summary>What it hides from whom, such as "hides 5 records of orders 0 from billing".</summary>
     public string Effect
     {

@@ -9,7 +9,8 @@ namespace Compat.Web.Console.Transactions;
 [JsonSerializable(typeof(AbortPlan))]
 internal sealed partial class TransactionJson : JsonSerializerContext;
 
-internal sealed record TransactionListReply(IReadOnlyList<ListedTransaction> Transactions, int Total, IReadOnlyList<string> Missing);
+/// <summary>The list is restricted if the caller may not describe every transactional id.</summary>
+internal sealed record TransactionListReply(IReadOnlyList<ListedTransaction> Transactions, int Total, IReadOnlyList<string> Missing, bool Restricted);
 
 /// <summary>The start time keeps the request from aborting a later transaction of the same id.</summary>
 internal sealed record AbortRequest(RequestNumber Started);
@@ -50,6 +51,8 @@ internal abstract record TransactionDescription
     public string? Client => _open.Client?.Id;
 
     public string? ClientName => _open.Client?.Name;
+
+    public bool Disconnected => _open.IsDisconnected;
 
     public bool CommitsOffsets => _open.CommitsOffsets;
 

@@ -17,24 +17,16 @@ internal sealed class TransactionParties(GroupIndexReader groupIndex)
     public async Task AddAsync(ConsoleCall call, List<OpenTransaction> transactions)
     {
         Task<GroupIndex> reading = groupIndex.ReadAsync(call);
-        List<ConnectionReport> connections = (await ClusterClients.ReadAsync(call, new ClientQuery { WithPositions = true })).Connections;
+        ClusterClients clients = await ClusterClients.ReadAsync(call, new ClientQuery { WithPositions = true });
         GroupIndex index = await reading;
-        var activities = new MemberActivities(connections);
-
-        // An earlier producer with the same id may still be connected.
-        Dictionary<string, ConnectionReport> producers = [];
-        foreach (ConnectionReport connection in connections)
-        {
-            if (connection.TransactionalId is { } id && !(producers.GetValueOrDefault(id)?.OpenedAt > connection.OpenedAt))
-            {
-                producers[id] = connection;
-            }
-        }
-
+        var activities = new MemberActivities(clients.Connections);
+        ILookup<string?, ConnectionReport> producers = clients.Connections.ToLookup(connection => connection.TransactionalId);
         Dictionary<string, List<string>> readers = [];
         foreach (OpenTransaction transaction in transactions)
         {
-            transaction.Client = producers.GetValueOrDefault(transaction.Id)?.Client;
+            // An earlier producer with the same id may still be connected.
+            transaction.Client = producers[transaction.Id].MaxBy(connection => connection.OpenedAt)?.Client;
+            transaction.IsDisconnected = clients.Unanswered.Count == 0 && HasDisconnected(transaction, producers[transaction.Id]);
             foreach (HeldPartition held in transaction.Partitions)
             {
                 string topic = held.Partition.Topic;
@@ -48,5 +40,12 @@ internal sealed class TransactionParties(GroupIndexReader groupIndex)
         bool MayReadCommitted(GroupReport group) => group.Type == GroupView.Share
             ? call.Image.Configs.Of(new ConfigResource(ConfigResourceType.Group, group.Id)).GetValueOrDefault("share.isolation.level") == "read_committed"
             : group.Members.Count == 0 || group.Members.Exists(member => activities.Of(group, member)?.IsReadCommitted != false);
+    }
+
+    /// <summary>Connections that closed before the transaction began say nothing about its producer, which may be hidden from the caller.</summary>
+    private static bool HasDisconnected(OpenTransaction transaction, IEnumerable<ConnectionReport> connections)
+    {
+        List<ConnectionReport> own = [.. connections.Where(connection => connection.Client.Id == transaction.Client?.Id)];
+        return own.TrueForAll(connection => connection.ClosedAt > 0) && own.Exists(connection => connection.ClosedAt >= transaction.StartedMs);
     }
 }

@@ -1,5 +1,6 @@
 using Compat.Client.Cluster;
 using Compat.Web.Console.Api;
+using Compat.Web.Console.Clients;
 using Compat.Web.Console.Problems;
 using Compat.Wire;
 using Compat.Wire.Messages;
@@ -28,10 +29,7 @@ internal sealed class TransactionRoutes(TransactionParties parties)
     {
         string name = ConsoleException.Quote(transaction.Id);
         string message = $"Transaction {name} has been open for {Words.Duration(transaction.AgeMs)} and {transaction.Effect}.";
-        string remedy = transaction.IsOngoing
-            ? $"Commit it in its producer, or abort it here. The broker aborts it in {Words.Duration(transaction.LeftMs)}."
-            : "It is decided, and ends when all its partitions can be written. Start the brokers that are down.";
-        return new Problem(message, remedy, "transactions") { Code = "open-transaction", Names = [new(name, "transactions")] };
+        return new Problem(message, transaction.Remedy, "transactions") { Code = "open-transaction", Names = [new(name, "transactions")] };
     }
 
     private static bool MayAbort(Caller caller, OpenTransaction transaction) =>
@@ -42,7 +40,8 @@ internal sealed class TransactionRoutes(TransactionParties parties)
         var reader = new TransactionReader(call, parties);
         List<OpenTransaction> transactions = await reader.ListAsync(call.Limit(100));
         List<ListedTransaction> listed = transactions.ConvertAll(each => new ListedTransaction(each, MayAbort(call.Caller, each)));
-        var reply = new TransactionListReply(listed, reader.Total, reader.Missing);
+        bool isRestricted = !DescribeRights.CoverAll(call, AclResourceType.TransactionalId);
+        var reply = new TransactionListReply(listed, reader.Total, reader.Missing, isRestricted);
         await call.ReplyAsync(reply, TransactionJson.Default.TransactionListReply);
     }
 

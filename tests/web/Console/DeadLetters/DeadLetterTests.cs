@@ -4,6 +4,7 @@ using System.Text.Json;
 using Compat.Client.Admin;
 using Compat.Client.Producing;
 using Compat.Operations.Redrive;
+using Compat.Web.Tests.Console.Groups;
 using Compat.Wire;
 using Compat.Wire.Records;
 
@@ -108,6 +109,43 @@ public class DeadLetterTests
         Assert.Equal(["outbox rejected 1"], await CausesAsync(console.Http));
     }
 
+    [Fact]
+    public async Task A_cause_has_the_lowest_and_the_highest_delivery_count()
+    {
+        await using ConsoleFixture console = await ConsoleFixture.StartAsync();
+        await CreateQueueAsync(console);
+        foreach (int deliveries in (int[])[3, 2, 4, 3])
+        {
+            await WriteAsync(console, 1, "outbox", "too often", deliveries);
+        }
+
+        JsonElement topic = await console.Http.UntilAsync("dead-letters/dlq", json => json.Show("waiting") == "4");
+
+        Assert.Equal(["2 4"], topic.ShowAll("causes", "minDeliveries", "deliveries"));
+    }
+
+    [Fact]
+    public async Task The_probe_finds_a_framework_on_any_broker_for_those_who_may_read_the_topic()
+    {
+        const string Probe = "dead-letters?probe=true";
+        await using ConsoleFixture console = await ConsoleFixture.StartAsync(3, ConsoleFixture.Secure);
+        await console.CreateTopicAsync("failed");
+        await console.CreateTopicAsync("orders");
+        await console.ProduceAsync("orders", 0, "no dead letter");
+        Assert.Equal("False", (await console.Http.JsonAsync(Probe)).Show("found"));
+
+        await console.Http.JsonAsync("POST", "topics/failed/records", """{"value":"a","headers":[["__connect.errors.topic","orders"]]}""");
+
+        for (int broker = 0; broker < 3; broker++)
+        {
+            await console.HttpOf(broker: broker).UntilAsync(Probe, json => json.Show("found") == "True");
+        }
+
+        Assert.Equal("False", (await console.HttpOf("alice").JsonAsync(Probe)).Show("found"));
+        await console.Http.JsonAsync("POST", "topics/failed/empty");
+        await console.Http.UntilAsync(Probe, json => json.Show("found") == "False");
+    }
+
     private static async Task CreateQueueAsync(ConsoleFixture console)
     {
         await console.Client.CreateTopicAsync("dlq", 3, settings: new Dictionary<string, string> { ["errors.deadletterqueue.group.enable"] = "true" });
@@ -122,7 +160,7 @@ public class DeadLetterTests
 
     private static RecordHeader Header(string name, string value) => new(name, Encoding.UTF8.GetBytes(value));
 
-    private async Task WriteAsync(ConsoleFixture console, int count, string source, string reason)
+    private async Task WriteAsync(ConsoleFixture console, int count, string source, string reason, int deliveries = 1)
     {
         await using var producer = new Producer(console.Client, new ProducerOptions());
         for (int index = 0; index < count; index++)
@@ -134,6 +172,7 @@ public class DeadLetterTests
                 [
                     Header("own", "header"), Header("__dlq.errors.topic", source), Header("__dlq.errors.partition", $"{index % 3}"),
                     Header("__dlq.errors.offset", $"{_lastOffset++}"), Header("__dlq.errors.group", "mail"), Header("__dlq.errors.message", reason),
+                    Header("__dlq.errors.delivery.count", $"{deliveries}"),
                 ],
             });
         }

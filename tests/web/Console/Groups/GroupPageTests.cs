@@ -62,6 +62,20 @@ public sealed class GroupPageTests
     }
 
     [Fact]
+    public async Task A_group_without_members_lists_all_partitions_of_its_topics()
+    {
+        await using ConsoleFixture fixture = await ConsoleFixture.StartAsync();
+        await fixture.CreateTopicAsync("orders", 2);
+        await fixture.ProduceAsync("orders", 0, "a", "b");
+        await fixture.ProduceAsync("orders", 1, "c");
+        await fixture.Client.CommitOffsetsAsync("billing", new Dictionary<TopicPartition, long> { [new("orders", 0)] = 1 });
+
+        JsonElement group = await fixture.Http.JsonAsync("groups/billing");
+
+        Assert.Equal(["0 1 2", "1 - 1"], group.ShowAll("partitions", "partition", "offset", "end"));
+    }
+
+    [Fact]
     public async Task A_consumer_group_shows_the_old_holder_and_the_next_one()
     {
         await using ConsoleFixture fixture = await ConsoleFixture.StartAsync("group.consumer.assignment.interval.ms=0");

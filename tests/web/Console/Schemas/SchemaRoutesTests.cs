@@ -111,6 +111,71 @@ public class SchemaRoutesTests
     }
 
     [Fact]
+    public async Task A_new_version_keeps_the_versions_of_its_imports_unless_it_asks_for_the_latest()
+    {
+        await using ConsoleFixture fixture = await ConsoleFixture.StartAsync(1, WithRegistry);
+        const string Path = "schemas/orders-value";
+        await fixture.Http.JsonAsync("POST", "schemas/money.proto", new { schema = """syntax = "proto3"; message Money {}""" });
+        await fixture.Http.JsonAsync("POST", Path, new { schema = OrderWith("") });
+        await fixture.Http.JsonAsync("POST", "schemas/money.proto", new { schema = """syntax = "proto3"; message Money { int32 cents = 1; }""" });
+
+        Assert.Equal("1", await RegisterAndReadImportAsync(new { schema = OrderWith("int32 a = 2;") }));
+        Assert.Equal("2", await RegisterAndReadImportAsync(new { schema = OrderWith("int32 b = 3;"), latestImports = true }));
+        Assert.Equal("1", await RegisterAndReadImportAsync(new { schema = OrderWith("int32 c = 4;"), basedOn = 1 }));
+
+        static string OrderWith(string field) => $$"""syntax = "proto3"; import "money.proto"; message Order { Money price = 1; {{field}} }""";
+
+        async Task<string> RegisterAndReadImportAsync(object proposal)
+        {
+            await fixture.Http.JsonAsync("POST", Path, proposal);
+            return Members((await fixture.Http.JsonAsync(Path)).GetProperty("references")[0], "version");
+        }
+    }
+
+    [Theory]
+    [InlineData("/mode/orders-value", "READONLY")]
+    [InlineData("/mode", "READONLY_OVERRIDE")]
+    [InlineData("/mode/orders-value?force=true", "IMPORT")]
+    public async Task A_dry_run_shows_that_the_mode_refuses_a_new_version(string scope, string mode)
+    {
+        await using ConsoleFixture fixture = await ConsoleFixture.StartAsync(1, WithRegistry);
+        const string Preview = "schemas/orders-value?dryRun=true";
+        await RegisterAsync(fixture, "orders-value", "\"int\"");
+        await AskRegistryAsync(fixture, "PUT", scope, JsonSerializer.Serialize(new { mode }));
+
+        JsonElement refusal = await PostAsync(fixture, Preview, new { schema = "\"long\"" }, HttpStatusCode.UnprocessableEntity);
+        JsonElement known = await PostAsync(fixture, Preview, new { schema = "\"int\"" }, HttpStatusCode.OK);
+
+        Assert.StartsWith($"orders-value is in the mode {mode},", Members(refusal, "message"), StringComparison.Ordinal);
+        Assert.Equal("1", Members(known, "version"));
+    }
+
+    [Fact]
+    public async Task Json_without_a_keyword_is_a_schema_only_if_its_type_is_stated()
+    {
+        await using ConsoleFixture fixture = await ConsoleFixture.StartAsync(1, WithRegistry);
+        const string Preview = "schemas/orders-value?dryRun=true";
+        (string Text, string Look)[] refused =
+        [
+            ("""{"id":7,"title":"lamp","items":[]}""", "a record's value"), ("{}", "a record's value"), ("7", "a record's value"),
+            ("""{"name":"Order","fields":[]}""", "an Avro record"), ("""{"schema":"\"int\""}""", "a wrapper"),
+        ];
+        foreach ((string schema, string look) in refused)
+        {
+            JsonElement refusal = await PostAsync(fixture, Preview, new { schema }, HttpStatusCode.BadRequest);
+            Assert.Contains($"It looks like {look}", Members(refusal, "message"), StringComparison.Ordinal);
+        }
+
+        string[] accepted = ["""{"type":"object","own":1}""", """{"title":"Any"}""", """{"definitions":{}}""", """{"Money":{"type":"number"}}"""];
+        foreach (string schema in accepted)
+        {
+            Assert.Equal("JSON", Members(await fixture.Http.JsonAsync("POST", Preview, new { schema }), "type"));
+        }
+
+        await PostAsync(fixture, Preview, new { schema = "{}", type = "JSON" }, HttpStatusCode.OK);
+    }
+
+    [Fact]
     public async Task A_broker_whose_registry_is_off_registers_nothing()
     {
         await using ConsoleFixture fixture = await ConsoleFixture.StartAsync(1, "schema.registry.listeners=");

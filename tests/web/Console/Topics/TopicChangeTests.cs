@@ -56,6 +56,25 @@ public class TopicChangeTests
         }
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_deletion_warns_of_a_producer_that_would_create_the_topic_again(bool createsTopics)
+    {
+        await using ConsoleFixture fixture = await ConsoleFixture.StartAsync($"auto.create.topics.enable={createsTopics}");
+        await fixture.CreateTopicAsync("orders");
+        await fixture.CreateTopicAsync("unused");
+        await fixture.ProduceAsync("orders", 0, "a");
+
+        JsonElement written = await fixture.Http.JsonAsync("DELETE", "topics/orders?dryRun=true");
+        JsonElement unused = await fixture.Http.JsonAsync("DELETE", "topics/unused?dryRun=true");
+
+        const string Warning = "A running producer creates the topic again, with default settings. Stop test first.";
+        Assert.Equal(createsTopics, written.GetProperty("plan").ToString().Contains(Warning, StringComparison.Ordinal));
+        Assert.Equal(createsTopics, written.TryGetProperty("warnings", out _));
+        Assert.False(unused.TryGetProperty("warnings", out _));
+    }
+
     [Fact]
     public async Task A_dry_run_fails_as_the_change_does()
     {

@@ -125,6 +125,50 @@ public class TransactionTests
         Assert.Equal(0, (await console.Http.JsonAsync("transactions")).GetProperty("total").GetInt32());
     }
 
+    [Theory]
+    [InlineData("transactions", AclResourceType.TransactionalId)]
+    [InlineData("clients", AclResourceType.Topic)]
+    [InlineData("requests", AclResourceType.Group)]
+    public async Task A_list_says_whether_the_rights_can_hide_a_part_of_it(string list, AclResourceType type)
+    {
+        await using ConsoleFixture console = await ConsoleFixture.StartAsync(ConsoleFixture.Secure);
+        ConsoleHttp alice = console.HttpOf("alice");
+        await console.AllowAsync("alice", AclOperation.Describe, AclResourceType.Topic, "*");
+        await console.AllowAsync("alice", AclOperation.Describe, AclResourceType.Group, "*");
+        await console.AllowAsync("alice", AclOperation.Describe, AclResourceType.TransactionalId, "shop");
+        Assert.Equal("True", (await alice.JsonAsync(list)).Show("restricted"));
+
+        await console.AllowAsync("alice", AclOperation.Describe, AclResourceType.Cluster);
+        await console.AllowAsync("alice", AclOperation.Write, AclResourceType.TransactionalId, "*");
+        Assert.Equal("False", (await alice.JsonAsync(list)).Show("restricted"));
+
+        await console.AllowAsync("alice", AclOperation.Describe, type, "secret", isAllowed: false);
+        Assert.Equal("True", (await alice.JsonAsync(list)).Show("restricted"));
+        Assert.Equal("False", (await console.Http.JsonAsync(list)).Show("restricted"));
+    }
+
+    [Fact]
+    public async Task The_problem_says_when_the_producer_has_disconnected()
+    {
+        await using ConsumerScene scene = await ConsumerScene.StartAsync();
+        KafkaClient client = scene.Fixture.ClientOf(clientId: "checkout");
+        await using Producer open = await BeginAsync(client, "shop", "orders", 0);
+        await scene.Fixture.WaitForTransactionCoordinatorsAsync();
+        scene.Clock.Advance(TimeSpan.FromSeconds(6));
+        JsonElement overview = await scene.Http.UntilAsync("overview", json => RemedyIn(json) is not null);
+        Assert.Matches("^Commit it in its producer.*same transactional.id aborts it at once", RemedyIn(overview));
+
+        await client.DisposeAsync();
+
+        await scene.Http.UntilAsync("transactions", json => json.ShowAll("transactions", "disconnected") is ["True"]);
+        Assert.Matches("^Its producer has disconnected.*same transactional.id", RemedyIn(await scene.Http.JsonAsync("overview")));
+
+        static string? RemedyIn(JsonElement overview) => overview.GetProperty("problems").EnumerateArray()
+            .Where(problem => problem.Show("code") == "open-transaction")
+            .Select(problem => problem.Show("remedy"))
+            .FirstOrDefault();
+    }
+
     private static async Task<Producer> BeginAsync(KafkaClient client, string id, string topic, params int[] partitions)
     {
         var producer = new Producer(client, new ProducerOptions { TransactionalId = id, TransactionTimeout = TimeSpan.FromMinutes(10) });

@@ -1,5 +1,6 @@
 import {
-    Button, Empty, Filter, formatCount, Header, html, Name, path, Pending, plural, route, setQuery, Table, useOrderUnderPointer, usePoll, useState,
+    Button, Empty, Filter, formatCount, Header, html, Name, Notice, path, Pending, plural, route, setQuery, Table, useOrderUnderPointer, usePoll,
+    useState,
 } from '../ui/index.js';
 import { byFirstTime, Missing, nameOf, RequestList, State, userOf, Views } from './parts.js';
 
@@ -32,19 +33,28 @@ function useFilter(names) {
     return { query, controls, isSet: Object.values(query).some(Boolean) };
 }
 
+/** @param {{reply?: {restricted: boolean}}} props */
+const Restriction = ({ reply }) => reply?.restricted && html`
+    <${Notice}>Some clients and requests may be hidden. Seeing all of them needs the right Describe on the cluster, and on all topics and groups.<//>`;
+
+/** The title of an empty list claims no more than the user can know. @param {string} title @param {{restricted: boolean}} [reply] */
+const withinRights = (title, reply) => reply?.restricted ? `${title}, as far as you may see` : title;
+
 export function Clients() {
     const filter = useFilter(['topic', 'group']);
     const poll = usePoll('clients', { ...filter.query, limit: MOST_CLIENTS });
     /** @type {ClientListReply | undefined} */
     const data = poll.data;
     const { ordered, listeners } = useOrderUnderPointer(data?.clients ?? [], client => client.id);
-    const empty = filter.isSet ? html`<${Empty} title="No client matches" />`
-        : html`<${Empty} title="No clients" action=${html`<a class="button" href="#/connect">Connect your code</a>`}>A client appears here with its first request.<//>`;
+    const empty = filter.isSet ? html`<${Empty} title=${withinRights('No client matches', data)} />`
+        : html`<${Empty} title=${withinRights('No clients', data)} action=${html`<a class="button" href="#/connect">Connect your code</a>`}>
+            A client appears here with its first request.<//>`;
     return html`
         <${Header} title="Clients" facts=${[data && plural(data.total, 'client'), data && data.total > MOST_CLIENTS && `the first ${MOST_CLIENTS} are shown`]} />
         <${Views} value="clients" />
         <div class="toolbar">${filter.controls}</div>
         <${Pending} poll=${poll} what="the clients" />
+        <${Restriction} reply=${data} />
         <${Missing} brokers=${data?.unanswered} />
         ${data && html`
             <${Table} main anchor label="Clients" columns=${columns} rows=${ordered} listeners=${listeners} reset=${filter.query.q} empty=${empty}
@@ -73,8 +83,9 @@ export function Requests() {
         <${Views} value=${failed ? 'requests?failed' : 'requests'} />
         <div class="toolbar">${filter.controls}<${Button} shortcut="l" pressed=${!isPaused} onClick=${() => setPaused(!isPaused)}>Live<//></div>
         <${Pending} poll=${poll} what="the requests" />
+        <${Restriction} reply=${data} />
         <${Missing} brokers=${data?.unanswered} />
         ${data && (data.requests.length > 0 ? html`<${RequestList} label="Requests" withClient requests=${steady(data.requests)} />`
-            : html`<${Empty} title=${filter.isSet ? 'No request matches' : failed ? 'No request has failed' : 'No requests'}>
+            : html`<${Empty} title=${withinRights(filter.isSet ? 'No request matches' : failed ? 'No request has failed' : 'No requests', data)}>
                 The broker records requests from its start on, also while no page is open.<//>`)}`;
 }

@@ -10,7 +10,10 @@ export default {
         shown: async signal => {
             /** @type {import('./json.js').DeadLetterList} */
             const { topics } = await get('dead-letters', {}, signal);
-            return topics.some(topic => topic.waiting > 0);
+            if (topics.some(topic => topic.waiting > 0)) return true;
+            /** @type {import('./json.js').ProbeReply} */
+            const { found } = await get('dead-letters', { probe: true }, signal);
+            return found;
         },
     },
 };

@@ -20,9 +20,12 @@ export const WRITERS = [
     { value: 'streams', label: 'Kafka Streams' },
 ];
 
-/** The two reasons of Kafka's brokers in fewer words. @param {{reason: string, deliveries: number}} cause */
-export const describe = ({ reason, deliveries }) => reason === 'Offset rejected by client.' ? 'rejected'
-    : reason === 'Offset delivery count exceeded the threshold.' ? `delivered ${plural(deliveries, 'time')}` : reason || 'no reason given';
+/** @param {number} least @param {number} most */
+const times = (least, most) => least < most ? `${formatCount(least)} to ${formatCount(most)} times` : plural(most, 'time');
+
+/** The two reasons of Kafka's brokers in fewer words. @param {{reason: string, deliveries: number, minDeliveries?: number}} cause */
+export const describe = ({ reason, deliveries, minDeliveries = deliveries }) => reason === 'Offset rejected by client.' ? 'rejected'
+    : reason === 'Offset delivery count exceeded the threshold.' ? `delivered ${times(minDeliveries, deliveries)}` : reason || 'no reason given';
 
 /** @param {{outcome: RedrivePlan}} props */
 export const SentBack = ({ outcome: { count, left, warnings = [] } }) => html`

@@ -26,21 +26,29 @@ function RegisterDialog({ current, onClose }) {
     const [schema, setSchema] = useState(current?.formatted ?? current?.schema ?? '');
     const [type, setType] = useState(current?.type ?? '');
     const [fileName, setFileName] = useState('');
+    const [latestImports, setLatestImports] = useState(false);
+    // The page may move on to a newer version while the dialog has this one's text.
+    const [basedOn] = useState(current?.references.length ? current.version : undefined);
     const [error, setError] = useState(/** @type {Error | undefined} */ (undefined));
     const edit = (/** @type {string} */ text) => {
         setSchema(text);
+        // The file's ending says nothing about another text.
+        setFileName('');
         setError(undefined);
     };
-    const load = async (/** @type {File | undefined} */ file) => {
+    const load = async (/** @type {HTMLInputElement} */ input) => {
+        const file = input.files?.[0];
         if (!file) return;
         const text = await readText(file).catch(() => null);
+        // The browser reports no change if the same file is chosen again.
+        input.value = '';
         edit(text ?? '');
         setFileName(file.name);
         setType('');
         if (text === null) setError(new Error(`${file.name} cannot be read as Unicode text. Save it as UTF-8.`));
     };
     const name = current?.subject ?? subject.trim();
-    const body = { schema, type: type || undefined, fileName: fileName || undefined };
+    const body = { schema, type: type || undefined, fileName: fileName || undefined, basedOn, latestImports: latestImports || undefined };
     const request = name && schema.trim() ? { method: 'POST', path: path`schemas/${name}`, body } : null;
     const onDone = (/** @type {SchemaPlan} */ { version }) => go(path`#/schemas/${name}?version=${String(version)}`);
     return html`
@@ -49,11 +57,13 @@ function RegisterDialog({ current, onClose }) {
             ${!current && html`<${Field} mono label="Subject" hint="Such as orders-value" value=${subject} onChange=${setSubject} />`}
             <${Field} mono label="Schema" name="schema" rows="12" value=${schema} onChange=${edit} />
             <label class="field">
-                <small>Or a file: .avsc, .proto or .json</small>
+                <small>Or a file: .avsc, .proto or .json${fileName && ` (${fileName} is loaded)`}</small>
                 <input type="file"
-                    onChange=${(/** @type {{currentTarget: HTMLInputElement}} */ event) => load(event.currentTarget.files?.[0])} />
+                    onChange=${(/** @type {{currentTarget: HTMLInputElement}} */ event) => load(event.currentTarget)} />
             </label>
             <${Field} label="Type" name="type" options=${TYPE_CHOICES} value=${type} onChange=${setType} />
+            ${basedOn && html`
+                <${Field} label="Use the latest version of each import" name="latestImports" value=${latestImports} onChange=${setLatestImports} />`}
         <//>`;
 }
 

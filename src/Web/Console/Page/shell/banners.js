@@ -2,6 +2,8 @@ import {
     Button, copied, Dialog, formatWhen, html, may, redraw, refresh, send, session, Status, useLayoutEffect, usePoll, useState,
 } from '../ui/index.js';
 
+/** @import { FaultEntry } from '../faults/json.js' */
+
 /** The lines below the menu: a broker that is gone or isolated, a new cluster, and faults that are on. */
 export const Banners = () => html`
     ${session.goneSince > 0 && html`
@@ -27,12 +29,23 @@ function NewCluster({ cluster }) {
         </div>`;
 }
 
+/** Names each fault, so that one that the user has not seen stays on. @param {FaultEntry[]} faults */
+async function endFaults(faults) {
+    for (const { id, brokers } of faults) {
+        // The lists of separate brokers may use one id for different faults.
+        await send({ method: 'DELETE', path: `faults/${id}`, query: { broker: brokers?.[0] } }).catch(failure => {
+            // Someone else has ended it.
+            if (failure.status !== 404) throw failure;
+        });
+    }
+}
+
 function FaultBar() {
-    /** @type {ReturnType<typeof usePoll<import('../faults/json.js').FaultEntry[]>>} */
+    /** @type {ReturnType<typeof usePoll<FaultEntry[]>>} */
     const { data } = usePoll('faults', {}, { quiet: true });
     const [error, setError] = useState('');
     const faults = (data ?? []).filter(fault => fault.active);
-    const end = () => send({ method: 'DELETE', path: 'faults' }).then(() => setError(''), failure => setError(failure.message)).then(refresh);
+    const end = () => endFaults(faults).then(() => setError(''), failure => setError(failure.message)).then(refresh);
     return faults.length > 0 && html`
         <aside class="banner is-wait" aria-label="Faults">
             <a href="#/faults"><${Status} tone="wait">${faults.length === 1 ? '1 fault is on' : `${faults.length} faults are on`}<//></a>

@@ -1,50 +1,77 @@
 import {
-    ActionDialog, Button, Empty, formatCount, formatDuration, formatWhen, Header, html, Name, Notice, path, Pending, plural, Status, usePoll, useState,
+    ActionDialog, Button, Empty, formatCount, formatDuration, formatWhen, Header, html, Name, Notice, path, Pending, plural, Status,
+    useLayoutEffect, usePoll, useRef, useState,
 } from '../ui/index.js';
 
 /** @import { AbortRequest, ListedTransaction, TransactionListReply, TransactionPartition } from './json.js' */
 
-const SHOWN_PARTITIONS = 8;
+const SHOWN_PARTITIONS = 8, MOST_CARDS = 200;
 
 /** @param {ListedTransaction} transaction @returns {AbortRequest} */
 const abortRequest = ({ started }) => ({ started });
+
+/**
+ * A busy producer's card leaves the list between two transactions, and returns at its end.
+ * So while the user points into the list, each id keeps its place, also if its transaction has ended.
+ * @param {ListedTransaction[]} transactions
+ */
+function useCardsUnderPointer(transactions) {
+    const [isPointed, setPointed] = useState(false);
+    const shown = useRef(/** @type {ListedTransaction[]} */ ([]));
+    const kept = isPointed ? shown.current : [];
+    shown.current = [...new Map([...kept, ...transactions].map(each => [each.id, each])).values()].slice(0, MOST_CARDS);
+    return { cards: shown.current, listeners: { onPointerMove: () => setPointed(true), onPointerLeave: () => setPointed(false) } };
+}
 
 export function Transactions() {
     /** @type {ReturnType<typeof usePoll<TransactionListReply>>} */
     const poll = usePoll('transactions');
     const [aborting, setAborting] = useState(/** @type {ListedTransaction | null} */ (null));
-    const [aborted, setAborted] = useState('');
-    const { transactions = [], total = 0, missing = [] } = poll.data ?? {};
+    const [aborted, setAborted] = useState(/** @type {ListedTransaction | null} */ (null));
+    const { transactions = [], total = 0, missing = [], restricted } = poll.data ?? {};
+    const { cards, listeners } = useCardsUnderPointer(transactions);
+    const hasSuccessor = transactions.some(({ id, started }) => id === aborted?.id && started !== aborted.started);
+    useLayoutEffect(() => void (hasSuccessor && setAborted(null)), [hasSuccessor]);
     return html`
         <${Header} title="Transactions" facts=${[total > 0 && `${formatCount(total)} open`, total > transactions.length && `the oldest ${transactions.length} are shown`]} />
         <${Pending} poll=${poll} what="the transactions" />
         ${missing.map(sentence => html`<${Notice} tone="wait">${sentence}<//>`)}
-        ${aborted && html`<${Notice} tone="good">The transaction of <${Name} text=${aborted} /> is aborted, and its producer is fenced.<//>`}
-        ${poll.data && transactions.length === 0 && html`
-            <${Empty} title="No open transactions">A transaction is here from its first write until it commits or aborts.<//>`}
-        ${transactions.map(each => html`<${Card} key=${each.id} transaction=${each} onAbort=${() => setAborting(each)} />`)}
+        ${restricted && html`<${Notice}>Some transactions may be hidden. Each needs the right Describe on its transactional id.<//>`}
+        ${aborted && html`<${Notice} tone="good">The transaction of <${Name} text=${aborted.id} /> is aborted, and its producer is fenced.<//>`}
+        ${poll.data && cards.length === 0 && html`
+            <${Empty} title=${restricted ? 'No open transactions, as far as you may see' : 'No open transactions'}>
+                A transaction is here from its first write until it commits or aborts.
+            <//>`}
+        <div class="stack" ...${listeners}>
+            ${cards.map(each => html`
+                <${Card} key=${each.id} transaction=${each} isListed=${transactions.includes(each)} onAbort=${() => setAborting(each)} />`)}
+        </div>
         ${aborting && html`
-            <${ActionDialog} danger title="Abort the transaction" verb="Abort" onClose=${() => setAborting(null)} onDone=${() => setAborted(aborting.id)}
+            <${ActionDialog} danger title="Abort the transaction" verb="Abort" onClose=${() => setAborting(null)} onDone=${() => setAborted(aborting)}
                 request=${{ method: 'POST', path: path`transactions/${aborting.id}/abort`, body: abortRequest(aborting) }} />`}`;
 }
 
-/** @param {{transaction: ListedTransaction, onAbort: () => void}} props */
-function Card({ transaction, onAbort }) {
+/** @param {ListedTransaction} transaction */
+const describeState = ({ state, ageMs, timeoutMs }) => state === 'Ongoing'
+    ? `open ${formatDuration(ageMs)} of ${formatDuration(timeoutMs)}`
+    : `${state === 'PrepareCommit' ? 'committed' : 'aborted'}, waits for its partitions`;
+
+/** @param {{transaction: ListedTransaction, isListed: boolean, onAbort: () => void}} props */
+function Card({ transaction, isListed, onAbort }) {
     const { id, state, client, partitions, partitionCount } = transaction;
     const shown = partitions.slice(0, SHOWN_PARTITIONS);
     return html`
         <section class="card" aria-label=${id}>
             <div class="toolbar">
                 <h2 class="transactions-id"><${Name} text=${id} /></h2>
-                ${transaction.mayAbort && html`<${Button} onClick=${onAbort}>Abort…<//>`}
+                ${transaction.mayAbort && html`<${Button} disabled=${!isListed} onClick=${onAbort}>Abort…<//>`}
             </div>
             <p class="facts">
-                <span>${state === 'Ongoing'
-                    ? html`<${Status} tone="wait">open ${formatDuration(transaction.ageMs)} of ${formatDuration(transaction.timeoutMs)}<//>`
-                    : html`<${Status} tone="wait">${state === 'PrepareCommit' ? 'committed' : 'aborted'}, waits for its partitions<//>`}</span>
-                ${state === 'Ongoing' && html`<span>the broker aborts it in ${formatDuration(transaction.leftMs)}</span>`}
+                <span><${Status} tone=${isListed ? 'wait' : 'quiet'}>${isListed ? describeState(transaction) : 'no longer listed'}<//></span>
+                ${isListed && state === 'Ongoing' && html`<span>the broker aborts it in ${formatDuration(transaction.leftMs)}</span>`}
                 <span>began ${formatWhen(transaction.started)}</span>
                 <span>${client ? html`client <${Name} text=${transaction.clientName} href=${path`#/clients/${client}`} />` : 'its client is not known'}</span>
+                ${transaction.disconnected && html`<span>its producer has disconnected</span>`}
             </p>
             <p>It ${transaction.effect}.${transaction.commitsOffsets && partitionCount > 0 && ' It also holds a group\'s offsets.'}</p>
             ${shown.length > 0 && html`
