@@ -13,7 +13,7 @@ internal static class SchemaTypeRule
 
     /// <param name="path">The file's name; empty for a text without one.</param>
     /// <param name="read">Gives the text, if the ending does not decide.</param>
-    /// <exception cref="SchemaException">The text is JSON, but no schema.</exception>
+    /// <exception cref="FormatException">The text is JSON, but no schema.</exception>
     public static SchemaType Of(string path, Func<string> read)
     {
         string ending = Path.GetExtension(path).ToLowerInvariant();
@@ -41,7 +41,7 @@ internal static class SchemaTypeRule
         }
 
         // JSON Schema ignores unknown members, so any other JSON would be a schema that accepts every value.
-        return IsJsonSchema(root) ? SchemaType.Json : throw new SchemaException(
+        return IsJsonSchema(root) ? SchemaType.Json : throw new FormatException(
             $"The JSON has no keyword of JSON Schema that describes a value, such as \"type\" or \"properties\". {DescribeLook(root)}");
     }
 

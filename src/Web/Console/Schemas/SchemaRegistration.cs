@@ -47,7 +47,14 @@ internal sealed class SchemaRegistration(ConsoleCall call)
         SchemaType? stated = proposal.Type is null
             ? null
             : SchemaTypeRule.Named(proposal.Type) ?? throw ConsoleException.BadRequest("The type must be AVRO, JSON or PROTOBUF.");
-        return new SchemaOutline(proposal.FileName ?? "", text, stated);
+        try
+        {
+            return new SchemaOutline(proposal.FileName ?? "", text, stated);
+        }
+        catch (FormatException e)
+        {
+            throw ConsoleException.BadRequest(e.Message);
+        }
     }
 
     private static ConsoleException Refusal(SubjectVerdict verdict)

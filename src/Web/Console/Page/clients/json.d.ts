@@ -4,6 +4,7 @@ export interface ClientListReply {
     clients: ListedClient[];
     total: number;
     unanswered: MissingBroker[];
+    restricted: boolean;
 }
 
 export interface ClientReply {
@@ -108,6 +109,7 @@ export interface RequestListReply {
     requests: RequestReport[];
     total: number;
     unanswered: MissingBroker[];
+    restricted: boolean;
 }
 
 export interface RequestReport {

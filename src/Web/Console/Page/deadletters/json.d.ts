@@ -4,6 +4,7 @@ export interface DeadLetterCause {
     group: string;
     source: string;
     reason: string;
+    minDeliveries: number;
     deliveries: number;
     count: number;
     newest: number;
@@ -49,6 +50,10 @@ export interface ListedLetter {
     destinationPartition: number | null;
     key: string | null;
     value: string | null;
+}
+
+export interface ProbeReply {
+    found: boolean;
 }
 
 export interface RedrivePlan {

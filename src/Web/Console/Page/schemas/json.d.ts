@@ -23,6 +23,8 @@ export interface SchemaProposal {
     schema: string | null;
     type: string | null;
     fileName: string | null;
+    basedOn: number | string | null;
+    latestImports: boolean;
 }
 
 export interface SubjectList {

@@ -87,6 +87,7 @@ export interface RemovalPlan {
     plan: string;
     command: string | null;
     records: number | null;
+    warnings?: string[];
 }
 
 export interface Setting {

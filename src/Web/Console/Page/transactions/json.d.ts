@@ -16,6 +16,7 @@ export interface AbortPlan {
     effect: string;
     client: string | null;
     clientName: string | null;
+    disconnected: boolean;
     commitsOffsets: boolean;
     partitionCount: number;
     partitions: TransactionPartition[];
@@ -37,6 +38,7 @@ export interface ListedTransaction {
     effect: string;
     client: string | null;
     clientName: string | null;
+    disconnected: boolean;
     commitsOffsets: boolean;
     partitionCount: number;
     partitions: TransactionPartition[];
@@ -47,6 +49,7 @@ export interface TransactionListReply {
     transactions: ListedTransaction[];
     total: number;
     missing: string[];
+    restricted: boolean;
 }
 
 export interface TransactionPartition {
