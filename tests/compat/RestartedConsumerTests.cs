@@ -11,7 +11,8 @@ public sealed class RestartedConsumerTests(ProxiedBroker broker) : IClassFixture
     private const int LongSessionMs = 240_000;
     private const int HeartbeatMs = 3000;
 
-    public static TheoryData<string> Clients => ClientKinds.Those(kind => kind.Name is "dotnet" or "kafkajs" or "sarama");
+    // sarama fetches nothing for 2 s after it has lost its connections, so it looks killed.
+    public static TheoryData<string> Clients => ClientKinds.Those(kind => kind.Name is "dotnet" or "kafkajs" or "kafka-python");
 
     [Theory]
     [MemberData(nameof(Clients))]

@@ -165,6 +165,29 @@ public sealed class DisconnectedMemberTests : IDisposable
         Assert.Equal(1, await CountMembersAfterAsync(TimeoutMs + StepMs));
     }
 
+    [Fact]
+    public async Task A_streams_group_replaces_a_killed_member()
+    {
+        foreach (string member in (string[])["old", "new"])
+        {
+            CloseAll();
+            var request = new StreamsGroupHeartbeatRequest
+            {
+                GroupId = "g",
+                MemberId = member,
+                ProcessId = member,
+                RebalanceTimeoutMs = 60_000,
+                Topology = new() { Subtopologies = [new() { SubtopologyId = "0", SourceTopics = ["t"] }] },
+                ActiveTasks = [],
+                StandbyTasks = [],
+                WarmupTasks = [],
+            };
+            await _fixture.Coordinator.StreamsHeartbeatAsync(request, ContextOf(Open(), 0));
+        }
+
+        Assert.Equal(1, await CountMembersAfterAsync(TimeoutMs + StepMs));
+    }
+
     public void Dispose() => _fixture.Dispose();
 
     private static GroupRequestContext ContextOf(Connection connection, short version) => CoordinatorFixture.Context(version) with { Connection = connection };
@@ -173,7 +196,13 @@ public sealed class DisconnectedMemberTests : IDisposable
     {
         var connections = new ProcessConnections();
         connections.Add(1, () => _connections.ConvertAll(each => new ConnectionUse(each, Member: null, each.Fetches ? [Held] : [])));
-        return new(new GroupCoordinatorConfig { InitialRebalanceDelayMs = initialDelayMs, DisconnectedMemberTimeoutMs = TimeoutMs }, connections: connections);
+        var config = new GroupCoordinatorConfig
+        {
+            InitialRebalanceDelayMs = initialDelayMs,
+            DisconnectedMemberTimeoutMs = TimeoutMs,
+            Streams = new() { InitialRebalanceDelayMs = 0 },
+        };
+        return new CoordinatorFixture(config, connections: connections);
     }
 
     private Connection Open(bool fetches = false)

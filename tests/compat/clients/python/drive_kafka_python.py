@@ -66,6 +66,7 @@ class _Token(AbstractTokenProvider):
 
 class Driver:
     def __init__(self, bootstrap):
+        self._heartbeat_ms = 300
         self._connection = {"bootstrap_servers": bootstrap, **_security()}
         self._producers = {}
         self._consumer = None
@@ -102,11 +103,14 @@ class Driver:
         failures = [result for result in results if "code" in result]
         return {"acked": len(results) - len(failures), "failed": len(failures), "codes": list({f["code"] for f in failures})}
 
+    def tune(self, args):
+        self._heartbeat_ms = args["heartbeatIntervalMs"]
+
     def subscribe(self, args):
         session = args.get("sessionTimeoutMs", 6000)
         self._consumer = KafkaConsumer(
             **self._connection, api_version_auto_timeout_ms=PROBE_TIMEOUT_MS, group_id=args["group"], enable_auto_commit=False, auto_offset_reset="earliest",
-            session_timeout_ms=session, heartbeat_interval_ms=min(300, session // 3), metadata_max_age_ms=1000,
+            session_timeout_ms=session, heartbeat_interval_ms=min(self._heartbeat_ms, session // 3), metadata_max_age_ms=1000,
             partition_assignment_strategy=[ASSIGNORS[args.get("strategy", "range")]])
         self._consumer.subscribe(topics=args["topics"], listener=Announcer(self._delivered))
 
