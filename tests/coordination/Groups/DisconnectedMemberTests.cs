@@ -57,7 +57,7 @@ public sealed class DisconnectedMemberTests : IDisposable
 
         Close(_connections[0]);
 
-        Assert.Equal(2, await CountMembersAfterAsync(OverdueMs - (2 * StepMs)));
+        Assert.Equal(2, await CountMembersAfterAsync(OverdueMs - StepMs));
         Assert.Equal(1, await CountMembersAfterAsync(2 * StepMs));
     }
 
@@ -119,7 +119,9 @@ public sealed class DisconnectedMemberTests : IDisposable
     public async Task A_member_that_is_killed_while_its_join_waits_is_replaced()
     {
         await HoldAsync(Open());
-        _ = JoinAsync(Open());
+        Connection killed = Open();
+        JoinGroupResponse pending = await JoinAsync(killed, version: 9);
+        _ = JoinAsync(killed, version: 9, memberId: pending.MemberId);
         CloseAll();
 
         _ = JoinAsync(Open());
@@ -188,6 +190,18 @@ public sealed class DisconnectedMemberTests : IDisposable
         Assert.Equal(1, await CountMembersAfterAsync(TimeoutMs + StepMs));
     }
 
+    [Fact]
+    public async Task A_broker_in_another_process_turns_the_rule_off()
+    {
+        _fixture.Metadata.Commit([new RegisterBrokerRecord { BrokerId = 2 }]);
+        await HoldAsync(Open());
+        CloseAll();
+
+        _ = JoinAsync(Open());
+
+        Assert.Equal(2, await CountMembersAfterAsync(2 * OverdueMs));
+    }
+
     public void Dispose() => _fixture.Dispose();
 
     private static GroupRequestContext ContextOf(Connection connection, short version) => CoordinatorFixture.Context(version) with { Connection = connection };
@@ -228,11 +242,12 @@ public sealed class DisconnectedMemberTests : IDisposable
         return await _fixture.Coordinator.ConsumerHeartbeatAsync(request, ContextOf(connection, 1) with { AllowsHeldJoin = isHeld });
     }
 
-    private async Task<JoinGroupResponse> JoinAsync(Connection connection, string? instanceId = null, short version = 1)
+    private async Task<JoinGroupResponse> JoinAsync(Connection connection, string? instanceId = null, short version = 1, string memberId = "")
     {
         var request = new JoinGroupRequest
         {
             GroupId = "g",
+            MemberId = memberId,
             GroupInstanceId = instanceId,
             ProtocolType = "consumer",
             SessionTimeoutMs = 45_000,

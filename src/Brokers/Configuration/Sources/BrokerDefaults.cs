@@ -34,8 +34,8 @@ public static class BrokerDefaults
     [
         ("group.initial.rebalance.delay.ms", $"{GroupCoordinatorConfig.DevelopmentRebalanceDelayMs}",
             "consumers that start together should share their first rebalance, and a single one should not wait 3 s; test clusters have 0"),
-        ("group.disconnected.member.timeout.ms", "1000",
-            "a restarted consumer should not wait for the session of its killed predecessor; test clusters have -1"),
+        ("group.disconnected.member.timeout.ms", "1500",
+            "a restarted consumer should not wait for the session of its killed predecessor, and a live librdkafka fetches again within about 1 s; test clusters have -1"),
     ];
 
     /// <summary>The differing defaults with their reasons.</summary>

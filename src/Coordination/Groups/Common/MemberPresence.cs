@@ -59,13 +59,10 @@ internal sealed class MemberPresence(TimeProvider time)
             return false;
         }
 
-        TimeSpan closedFor = time.GetElapsedTime(Connection.ClosedAt);
-        if (_kind is ContactKind.Arrival or ContactKind.Rebalance)
-        {
-            return closedFor >= UsualInterval;
-        }
-
-        return closedFor >= Grace && time.GetElapsedTime(_heardAt) >= (_interval ?? UsualInterval) + Grace;
+        // The time counts from the close, because kafka-python restarts its interval when it has found its coordinator again.
+        bool retriesAtOnce = _kind is ContactKind.Arrival or ContactKind.Rebalance && !mayStillFetch;
+        TimeSpan limit = retriesAtOnce ? UsualInterval : (_interval ?? UsualInterval) + Grace;
+        return time.GetElapsedTime(Connection.ClosedAt) >= limit;
     }
 
     /// <summary>Whether a disconnected member that fetches nothing looks like a killed process that a newcomer has restarted.</summary>
