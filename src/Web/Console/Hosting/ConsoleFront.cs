@@ -1,3 +1,4 @@
+using System.Text;
 using Compat.Brokers.Hosting;
 using Compat.Brokers.Http;
 using Compat.Platform.Network;
@@ -36,9 +37,11 @@ internal sealed class ConsoleFront(ConsoleHost host, ConsoleRouter router) : IHt
 
         // A read ends when its client closes the connection. A change is completed.
         context.RequestAborted = request.Method is "GET" or "HEAD" ? connection.Closed : connection.Aborted;
+        bool isForPerson = false;
         try
         {
             var target = new RequestTarget(context.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget);
+            isForPerson = target.ApiPath is null && request.Headers.Accept.ToString().Contains("text/html", StringComparison.Ordinal);
             _browsers.Check(request, isApi: target.ApiPath is not null);
             Principal principal = await AuthenticateAsync(context, connection.Listener!);
             if (target.ApiPath is null)
@@ -58,6 +61,12 @@ internal sealed class ConsoleFront(ConsoleHost host, ConsoleRouter router) : IHt
                 return;
             }
 
+            if (isForPerson && e is ConsoleException refusal)
+            {
+                await SendAsTextAsync(context.Response, refusal);
+                return;
+            }
+
             await router.SendErrorAsync(context.Response, e);
         }
         finally
@@ -69,6 +78,15 @@ internal sealed class ConsoleFront(ConsoleHost host, ConsoleRouter router) : IHt
     /// <inheritdoc/>
     public void DisposeContext(HttpContext context, Exception? exception)
     {
+    }
+
+    /// <summary>A browser shows this response in place of the page, as after a failed login.</summary>
+    private static Task SendAsTextAsync(HttpResponse response, ConsoleException refusal)
+    {
+        string text = refusal.Status == StatusCodes.Status401Unauthorized
+            ? $"You are not logged in.\n{refusal.Message}\nReload this page to try again.\n"
+            : $"{refusal.Message}\n";
+        return response.SendAsync(refusal.Status, "text/plain; charset=utf-8", Encoding.UTF8.GetBytes(text));
     }
 
     /// <summary>Checks the rights that the path shows, for the routes that take records. Their handlers check the rest.</summary>

@@ -24,7 +24,7 @@ internal static class SendRoutes
         WriteOptions options = OptionsOf(call);
         TimeText times = ListRequest.TimesOf(call);
         var target = new ConsoleWriteTarget(call, call.Path("topic"));
-        return RecordImporter.SendAsync(call, target, options, warnings => options.ReadRecords(OpenBody(call), times, warnings));
+        return RecordImporter.SendAsync(call, target, options, caution: null, warnings => options.ReadRecords(OpenBody(call), times, warnings));
     }
 
     public static async Task GetTemplateAsync(ConsoleCall call)
@@ -52,6 +52,7 @@ internal static class SendRoutes
         TopicImage source = call.Topic(AclOperation.Read);
         TimeText times = ListRequest.TimesOf(call);
         RecordLine copy;
+        string? caution;
         using (StoredRecord stored = await StoredRecord.LoadAsync(call, source))
         {
             if (stored.States == RecordStates.Marker)
@@ -60,11 +61,13 @@ internal static class SendRoutes
             }
 
             copy = Copy(stored.Record);
+            caution = CautionOf(stored.States);
         }
 
         string topic = RecordImporter.Check(() => ReadChanges(call, times)).Topic ?? source.Name;
         WriteOptions options = OptionsOf(call);
-        await RecordImporter.SendAsync(call, new ConsoleWriteTarget(call, topic, IdOrigin.SameCluster), options, _ =>
+        var target = new ConsoleWriteTarget(call, topic, IdOrigin.SameCluster);
+        await RecordImporter.SendAsync(call, target, options, caution, _ =>
         {
             RecordLine record = ReadChanges(call, times);
             Complete(record.Key, copy.Key, topic == source.Name);
@@ -88,6 +91,19 @@ internal static class SendRoutes
 
         return KeyPartitioner.Find(name)
             ?? throw ConsoleException.BadRequest($"partitioner must be {KeyPartitioner.Choices}, not {ConsoleException.Quote(name)}.");
+    }
+
+    /// <summary>A copy is in no transaction, so it reaches consumers that its original does not.</summary>
+    private static string? CautionOf(RecordStates original)
+    {
+        if (original.HasFlag(RecordStates.Aborted))
+        {
+            return "The original's transaction was aborted, so consumers with read_committed skip it. They do get the copy.";
+        }
+
+        return original.HasFlag(RecordStates.InOpenTransaction)
+            ? "The original's transaction is open. Consumers get the copy even if that transaction is aborted."
+            : null;
     }
 
     private static void Complete(LinePart part, LinePart stored, bool staysInTopic)

@@ -95,6 +95,22 @@ public class ConsoleListenerTests
     }
 
     [Fact]
+    public async Task A_browser_gets_a_failed_login_as_text_and_the_API_keeps_JSON()
+    {
+        await using ConsoleFixture kafka = await ConsoleFixture.StartAsync(ConsoleFixture.Secure);
+        ConsoleHttp browser = kafka.HttpOf(user: null).As("admin", "wrong");
+        browser.DefaultRequestHeaders.Accept.ParseAdd("text/html,*/*;q=0.8");
+
+        using HttpResponseMessage page = await browser.GetAsync("/");
+
+        Assert.Equal(HttpStatusCode.Unauthorized, page.StatusCode);
+        Assert.Equal("Basic", page.Headers.WwwAuthenticate.Single().Scheme);
+        Assert.Equal("text/plain", page.Content.Headers.ContentType?.MediaType);
+        Assert.StartsWith("You are not logged in.\nLog in as a user", await page.Content.ReadAsStringAsync(), StringComparison.Ordinal);
+        Assert.Equal("SASL_AUTHENTICATION_FAILED", (await browser.AskAsync("GET", "")).Json.GetProperty("error").GetString());
+    }
+
+    [Fact]
     public async Task A_deleted_user_loses_its_polls_and_its_stream()
     {
         await using ConsoleFixture kafka = await TestRoutes.StartAsync(1, ConsoleFixture.Secure, TestRoutes.AddStream);

@@ -207,8 +207,18 @@ public class RecordListTests
         Assert.Equal("open-transaction", bounds.GetProperty("offsets")[0].Text("state"));
         Assert.Equal(["aborted 5 6", "open-transaction 7 9"], bounds.GetProperty("partitions")[0].GetProperty("hidden").EnumerateArray().Select(range => $"{range.Text("state")} {range.Number("from")} {range.Number("to")}"));
 
+        Assert.Null(await WarningOfResendAsync(offset: 0));
+        Assert.StartsWith("The original's transaction was aborted", await WarningOfResendAsync(offset: 5), StringComparison.Ordinal);
+        Assert.StartsWith("The original's transaction is open", await WarningOfResendAsync(offset: 7), StringComparison.Ordinal);
+
         JsonElement copied = await http.JsonAsync("POST", "topics/copy/records", await http.GetStringAsync("topics/t/records?format=ndjson"));
         Assert.Equal((7, 1), (copied.Number("count"), copied.Number("skipped")));
+
+        async Task<string?> WarningOfResendAsync(int offset)
+        {
+            JsonElement plan = await http.JsonAsync("POST", $"topics/t/records/0/{offset}/resend?dryRun=true");
+            return plan.TryGetProperty("warnings", out JsonElement warnings) ? warnings[0].GetString() : null;
+        }
     }
 
     [Theory]

@@ -1,7 +1,9 @@
 import { Arrivals } from '../connect/arrivals.js';
 import { Examples, useAccess } from '../connect/examples.js';
+import { forOneRecord } from '../records/words.js';
 import {
-    Button, Field, formatTime, html, InlineError, may, mayWrite, path, refresh, route, Section, send, setQuery, Status, usePoll, useState,
+    Button, Field, formatTime, html, ignoreHeldEnter, ignoreSecondClick, InlineError, may, mayWrite, path, refresh, route, Section, send,
+    setQuery, Status, usePoll, useState,
 } from '../ui/index.js';
 
 /** @import { RecordPage, SendReply as Sent } from '../records/json.js' */
@@ -40,17 +42,17 @@ function SendForm({ typed, topic }) {
         setOutcome(await send(request).then(sent => ({ sent }), error => ({ error })));
         refresh();
     };
-    const { sent, isSending } = outcome, record = sent?.records?.[0];
+    const { sent, error, isSending } = outcome, record = sent?.records?.[0];
     return html`
-        <form class="toolbar" onSubmit=${submit}>
+        <form class="toolbar" onSubmit=${submit} onKeyDown=${ignoreHeldEnter}>
             <${Field} inline mono label="Value" value=${value} onChange=${setValue} />
             <${Field} inline label="Topic" size="14" placeholder="first" value=${typed} onChange=${(/** @type {string} */ topic) => setQuery({ topic })} />
-            <${Button} type="submit" kind="primary">Send<//>
+            <${Button} type="submit" kind="primary" onClickCapture=${ignoreSecondClick}>Send<//>
             <span role="status">${sent && record
                 ? html`<${Status} tone="good">Stored at <a href=${path`#/topics/${sent.topic}/${record.partition}/${record.offset}`}>offset ${record.offset}</a><//>`
                 : html`<small>${isSending ? 'Waiting for the broker…' : 'This creates a missing topic.'}</small>`}</span>
         </form>
-        <${InlineError} error=${outcome.error} />`;
+        <${InlineError} error=${error && { ...error, message: forOneRecord(error.message) }} />`;
 }
 
 /** The last records of the topic, once it has any. @param {{topic: string | null}} props */

@@ -1,6 +1,6 @@
 import {
-    ActionDialog, apiUrl, Button, Code, curlLine, Dialog, Field, formatDateTime, formatIso, formatOffset, go, html, InlineError, Notice, parseTime,
-    setQuery, setSetting, useMemo, usePoll, useState, zone,
+    ActionDialog, apiUrl, Button, Code, curlLine, Dialog, Field, FileField, formatCount, formatDateTime, formatIso, formatOffset, go, html,
+    InlineError, Notice, parseAnyTime, parseTime, plural, setQuery, setSetting, useMemo, usePoll, useState, zone,
 } from '../ui/index.js';
 import { chooseFormats, FORMATS, formatsOf } from './formats.js';
 import { PartitionerField } from './partitioner.js';
@@ -9,6 +9,7 @@ import { addressOf, limitOf, MOST_COLUMNS, NOWHERE, recordsPath, splitColumns } 
 
 /** @typedef {import('./view.js').View} View */
 /** @typedef {import('./record.js').Row} Row */
+/** @import { Bounds, SendReply } from './json.js' */
 
 const MOST_SUGGESTIONS = 60, DEEPEST_SUGGESTION = 3;
 
@@ -32,11 +33,11 @@ export function GoToDialog({ view, onClose }) {
     const [endText, setEndText] = useState(view.range ? formatIso(view.range[1]) : '');
     const [picked, setPicked] = useState(initial);
     const [order, setOrder] = useState(view.order);
-    const times = parseTime(text), time = times.find(candidate => formatOffset(candidate) === formatOffset(picked)) ?? times[0];
+    const times = parseAnyTime(text), time = times.find(candidate => formatOffset(candidate) === formatOffset(picked)) ?? times[0];
     const [, partition, offset] = /^(\d+)[@/](\d+)$/.exec(text.trim()) ?? (times.length === 0 && /^(\d+):(\d+)$/.exec(text.trim()) || []);
     const isSkipped = times.length === 0 && parseTime(`${text}Z`).length > 0;
     // Of an hour that the clocks repeat, the range includes both.
-    const end = parseTime(endText, time).at(-1);
+    const end = parseAnyTime(endText, time).at(-1);
     const isRange = !offset && endText.trim() !== '';
     const range = time !== undefined && end !== undefined ? [Math.min(time, end), Math.max(time, end)].map(ms => formatIso(ms)) : undefined;
     const findTarget = () => {
@@ -50,7 +51,7 @@ export function GoToDialog({ view, onClose }) {
     return html`
         <${ViewDialog} title="Go to a time or an offset" verb="Go" onSubmit=${submit} onClose=${onClose}>
             <${Field} mono label=${`Time in ${zone()}`} value=${text} onChange=${setText} onFocus=${(/** @type {{currentTarget: HTMLInputElement}} */ event) => event.currentTarget.select()}
-                hint="2026-10-25 14:30, or 14:30 for today. For an offset, write 0@16069." />
+                hint="2026-10-25 14:30, 14:30 for today, -2h, or milliseconds since 1970. For an offset, write 0@16069." />
             ${times.length > 1 ? html`
                 <div class="stack records-hours" role="radiogroup" aria-label="Hour">
                     <p>The clocks go back in this night, so they show this time twice.</p>
@@ -189,8 +190,27 @@ const IMPORT_ITEMS = [
     { value: 'records', label: 'Records with key, value and headers' },
 ];
 
-/** @param {{topic: string, onClose: () => void, onDone: (sent: import('./json.js').SendReply) => void}} props */
-export function ImportDialog({ topic, onClose, onDone }) {
+/** The sum of the ends of all partitions, if all are known. @param {Bounds | undefined} bounds */
+const endOf = bounds => bounds?.missing.length === 0 ? bounds.partitions.reduce((sum, { end }) => sum + end, 0) : undefined;
+
+/**
+ * The growth of the topic since the import began. It includes the records of other producers.
+ * @param {{bounds?: Bounds, count: number}} props
+ */
+function ImportProgress({ bounds, count }) {
+    const end = endOf(bounds);
+    const [start] = useState(end);
+    if (start === undefined || end === undefined) return html`<progress aria-label="Import" />`;
+    const growth = Math.max(0, end - start);
+    return html`
+        <div class="toolbar" aria-live="off">
+            <progress aria-label="Import" max=${count} value=${growth} />
+            <span>The topic has grown by ${plural(growth, 'record')}. The import has ${formatCount(count)}.</span>
+        </div>`;
+}
+
+/** @param {{topic: string, bounds?: Bounds, onClose: () => void, onDone: (sent: SendReply) => void}} props */
+export function ImportDialog({ topic, bounds, onClose, onDone }) {
     const [file, setFile] = useState(/** @type {File | undefined} */ (undefined));
     const [keepsPartitions, setKeepsPartitions] = useState(true);
     const [partitioner, setPartitioner] = useState('');
@@ -217,11 +237,9 @@ export function ImportDialog({ topic, onClose, onDone }) {
         matchStored: !matchesStored && 'false',
     };
     return html`
-        <${ActionDialog} title="Import records" verb="Import" request=${file ? { method: 'POST', path: recordsPath(topic), query, body: file } : null} onClose=${onClose} onDone=${onDone}>
-            <label class="field">
-                <small>File: JSON events, CSV, lines of key and value, or an export</small>
-                <input type="file" onChange=${(/** @type {{currentTarget: HTMLInputElement}} */ event) => setFile(event.currentTarget.files?.[0])} />
-            </label>
+        <${ActionDialog} title="Import records" verb="Import" request=${file ? { method: 'POST', path: recordsPath(topic), query, body: file } : null} onClose=${onClose} onDone=${onDone}
+            progress=${(/** @type {SendReply} */ plan) => html`<${ImportProgress} bounds=${bounds} count=${plan.count} />`}>
+            <${FileField} label="File: JSON events, CSV, lines of key and value, or an export" onChange=${setFile} />
             <${Field} mono label="Key field" hint="For events and CSV, such as customer.id"
                 name="keyField" value=${keyField} onChange=${setKeyField} />
             <details>

@@ -13,6 +13,8 @@ import { isScalar, spaced } from './text.js';
  * @property {string} [window] The window of the original key.
  * @property {string} [suffix] That window as hex digits.
  * @property {boolean} [isTouched]
+ * @property {boolean} [isStored] The text began as stored bytes.
+ * @property {string} [hiddenForm] With the form `null`, the form of the text that the field hides.
  * @property {boolean} [clearsToNull] Deleting all text gives null, and not an empty text.
  * @property {boolean} [isMultiline] The original has a line break, which a field of one line would drop.
  * @property {number} [size] That of an original that the form cannot show.
@@ -79,7 +81,7 @@ export function draftOf(payload, chosen = '') {
     const { message, window, suffix } = payload;
     const form = formOf(payload, chosen);
     const schemaId = usesSchema(form) ? payload.schemaId : undefined;
-    return { form, schemaId, message, window, suffix, loss: lossOf(payload, chosen), ...fieldOf(textOf(payload), payload.size) };
+    return { form, isStored: true, schemaId, message, window, suffix, loss: lossOf(payload, chosen), ...fieldOf(textOf(payload), payload.size) };
 }
 
 /**
@@ -118,6 +120,45 @@ export function formAfter({ form, clearsToNull }, text) {
     return form === 'text' && text === '' && clearsToNull ? 'null' : form;
 }
 
+/** @param {string} text */
+const hexOf = text => spaced(Array.from(new TextEncoder().encode(text), byte => byte.toString(16).padStart(2, '0')).join(''));
+
+/** The digits of whole bytes, or null for any other text. @param {string} text */
+function digitsOf(text) {
+    const digits = text.replace(/\s/g, '');
+    return digits.length % 2 === 0 && !/[^\da-f]/i.test(digits) ? digits : null;
+}
+
+/** The text with exactly these bytes, if a field can show it. @param {string} digits */
+function decodeHex(digits) {
+    const bytes = Uint8Array.from(digits.match(/../g) ?? [], pair => parseInt(pair, 16));
+    try {
+        return showText(new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(bytes));
+    } catch {
+        return undefined;
+    }
+}
+
+/**
+ * A draft in another form. Stored bytes stay the same between hex and text. The text of a new record stays as it is typed.
+ * @param {Draft} draft
+ * @param {string} form
+ * @returns {Draft | null} Null if the bytes cannot be converted.
+ */
+export function withForm(draft, form) {
+    const from = draft.form === 'null' ? draft.hiddenForm : draft.form;
+    if (form === 'null') return { ...draft, form, hiddenForm: from };
+    const changesNotation = (from === 'hex') !== (form === 'hex');
+    if (!draft.isStored || draft.text === '' || !changesNotation) return { ...draft, form };
+    const plain = { ...draft, form, hasCrLf: false, mark: undefined };
+    if (form === 'hex') return from === 'text' ? { ...plain, text: hexOf(storedText(draft)) } : null;
+    const digits = digitsOf(draft.text);
+    // The user has typed the text of the new form already.
+    if (digits === null) return plain;
+    const shown = form === 'text' && decodeHex(digits);
+    return shown ? { ...plain, ...shown, isMultiline: shown.text.includes('\n') } : null;
+}
+
 /**
  * Whether a draft replaces its original. The empty field of an original that is not shown means that original.
  * @param {Draft} draft
@@ -152,8 +193,8 @@ const base64Of = digits => btoa(digits.replace(/../g, pair => String.fromCharCod
 export function bytesOf(draft, what) {
     if (draft.form === 'null') return null;
     if (draft.form !== 'hex') return storedText(draft);
-    const digits = draft.text.replace(/\s/g, '');
-    if (digits.length % 2 !== 0 || /[^\da-f]/i.test(digits)) {
+    const digits = digitsOf(draft.text);
+    if (digits === null) {
         throw new Error(`The ${what} needs two hex digits for each byte, such as 00 ff.`);
     }
     return { base64: base64Of(digits) };

@@ -138,7 +138,7 @@ export function Records({ view, place, maySend }) {
         ${dialog.name === 'columns' && html`<${ColumnsDialog} rows=${recordsIn(items.slice(range[0], range[0] + 100))} ...${shared} />`}
         ${dialog.name === 'formats' && html`<${FormatsDialog} ...${shared} />`}
         ${dialog.name === 'export' && html`<${ExportDialog} ...${shared} />`}
-        ${dialog.name === 'import' && html`<${ImportDialog} ...${shared} />`}`;
+        ${dialog.name === 'import' && html`<${ImportDialog} bounds=${bounds} ...${shared} />`}`;
 }
 
 /** Whether text in the rows is selected, or a pressed button may begin a selection. New rows would move it away before it is copied. */

@@ -21,6 +21,8 @@ export function columnsOf(view, sample, splitKeys) {
     const now = Date.now(), today = formatDate(now), offsetNow = formatOffset(now);
     const times = sample.map(row => row.timestamp).filter(isTime);
     const hasDate = times.some(time => formatDate(time) !== today), hasOffset = times.some(time => formatOffset(time) !== offsetNow);
+    const hasYear = times.some(time => formatDate(time).slice(0, 4) !== today.slice(0, 4));
+    const dateWidth = hasYear ? 'var(--records-date)' : 'var(--records-date) - var(--records-spared-year)';
     const longest = sample.reduce((length, row) => Math.max(length, placeOf(row).length), 6);
     const longestKey = sample.reduce((length, row) => Math.max(length, previewWidth(row.key, KEY_LENGTH)), 8);
     /** @type {(cell: (row: Entry) => Children) => (item: Item) => Children} */
@@ -31,10 +33,10 @@ export function columnsOf(view, sample, splitKeys) {
     return [
         {
             title: hasOffset ? 'Time' : `Time ${offsetNow}`, mono: true,
-            width: `calc(${characters(12 + (hasOffset ? 6 : 0))} + ${hasDate ? 'var(--records-date)' : '0px'})`,
+            width: `calc(${characters(12 + (hasOffset ? 6 : 0))} + ${hasDate ? dateWidth : '0px'})`,
             cell: item => isGap(item) ? `${plural(item.left, 'record')} ${gapWords}. Open this row to read them.`
                 : !isTime(item.timestamp) ? note(item.timestamp === -1 ? 'no time' : String(item.timestamp))
-                : [hasDate && html`<span class="records-date">${formatDate(item.timestamp)} </span>`, formatTime(item.timestamp), hasOffset && html`<span class="quiet">${formatOffset(item.timestamp)}</span>`],
+                : [hasDate ? datedTime(item.timestamp, hasYear) : formatTime(item.timestamp), hasOffset && html`<span class="quiet">${formatOffset(item.timestamp)}</span>`],
         },
         { title: 'Offset', width: characters(longest), mono: true, number: true, optional: true, cell: ofRecord(row => html`<span class="quiet">${row.partition}@</span>${row.offset}`) },
         {
@@ -49,6 +51,18 @@ export function columnsOf(view, sample, splitKeys) {
         { title: 'Headers', width: '66px', number: true, optional: true, cell: ofRecord(row => row.headerCount > 0 && html`<span class="quiet">${formatCount(row.headerCount)}</span>`) },
         { title: 'Size', width: '64px', number: true, optional: true, cell: ofRecord(row => row.value && html`<span class="quiet">${formatBytes(row.value.size)}</span>`) },
     ];
+}
+
+/**
+ * A phone makes room for the date. It leaves out the milliseconds, and the year if all rows are of this one.
+ * @param {number} time
+ * @param {boolean} needsYear
+ */
+function datedTime(time, needsYear) {
+    const date = formatDate(time), clock = formatTime(time);
+    return html`
+        <span class="records-date"><span class=${needsYear ? undefined : 'records-spare'}>${date.slice(0, 5)}</span>${date.slice(5)} </span>
+        ${clock.slice(0, 8)}<span class="records-spare">${clock.slice(8)}</span>`;
 }
 
 /** @param {string | null | undefined} text */

@@ -1,8 +1,8 @@
 import {
-    ActionDialog, Button, Dialog, Field, formatBytes, html, parseTime, path, Pending, usePoll, useState,
+    ActionDialog, Button, Dialog, Field, formatBytes, html, Notice, parseTime, path, Pending, usePoll, useState,
 } from '../ui/index.js';
 import {
-    asKey, bytesOf, draftOf, draftOfTemplate, draftsOfHeaders, formAfter, isEdited, isEncoded, membersOf, usesSchema, warningOf,
+    asKey, bytesOf, draftOf, draftOfTemplate, draftsOfHeaders, formAfter, isEdited, isEncoded, membersOf, usesSchema, warningOf, withForm,
 } from './draft.js';
 import { FORMATS, formatsOf } from './formats.js';
 import { describeLineEnds } from './lineends.js';
@@ -10,6 +10,7 @@ import { useRecord } from './pane.js';
 import { PartitionerField } from './partitioner.js';
 import { indent } from './text.js';
 import { placeOf, recordsPath } from './view.js';
+import { forOneRecord } from './words.js';
 
 /** @typedef {import('./draft.js').Draft} Draft */
 /** @typedef {import('./draft.js').HeaderDraft} HeaderDraft */
@@ -65,6 +66,7 @@ export function SendDialog({ topic, original, like, onClose, onDone }) {
     const [partitioner, setPartitioner] = useState('');
     const [time, setTime] = useState('');
     const [allow, setAllow] = useState('');
+    const [matchesStored, setMatchesStored] = useState(true);
     const sendsKey = original ? isEdited(key, first.key) : key.form !== 'null';
     const sendsValue = !original || isEdited(value, first.value);
     const warnings = [sendsKey && warningOf('key', key), sendsValue && warningOf('value', value)].filter(Boolean);
@@ -84,11 +86,11 @@ export function SendDialog({ topic, original, like, onClose, onDone }) {
         error = cause;
     }
     const keepsPartition = original && !sendsKey && !partitioner && target === topic;
-    const query = { partitioner: !partition.trim() && partitioner, allow };
+    const query = { partitioner: !partition.trim() && partitioner, allow, matchStored: !matchesStored && 'false' };
     const request = body ? { method: 'POST', path: original ? `${recordsPath(topic, original)}/resend` : recordsPath(topic), query, body } : null;
     return html`
         <${ActionDialog} title=${original ? `Send ${placeOf(original)} again` : 'New record'} verb="Send" request=${request} error=${error}
-            warnings=${warnings} onClose=${onClose} onDone=${onDone}>
+            warnings=${warnings} reword=${forOneRecord} onClose=${onClose} onDone=${onDone}>
             <${DraftField} label="Key" absent="no key" subject=${`${target}-key`} draft=${key} rows=${template?.key ? 3 : undefined}
                 onChange=${setKey} />
             <${DraftField} label="Value" absent="no value (tombstone)" subject=${`${target}-value`} draft=${value} onChange=${setValue}
@@ -105,6 +107,7 @@ export function SendDialog({ topic, original, like, onClose, onDone }) {
                 <${PartitionerField} name="partitioner" value=${partitioner} onChange=${setPartitioner} disabled=${partition.trim() !== ''} />
                 <${Field} label="Allow findings" placeholder="none" name="allow" value=${allow} onChange=${setAllow} />
             </div>
+            <${Field} label="Encode like the stored records" name="matchStored" value=${matchesStored} onChange=${setMatchesStored} />
         <//>`;
 }
 
@@ -145,7 +148,16 @@ function isJsonText(text) {
 
 /** @param {{label: string, absent: string, subject?: string, draft: Draft, onChange: (draft: Draft) => void}} props */
 function DraftField({ label, absent, subject, draft, onChange, ...rest }) {
-    const change = (/** @type {Partial<Draft>} */ values) => onChange({ ...draft, ...values, isTouched: true });
+    const [refusedForm, setRefusedForm] = useState(/** @type {{label: string} | undefined} */ (undefined));
+    const change = (/** @type {Partial<Draft>} */ values) => {
+        setRefusedForm(undefined);
+        onChange({ ...draft, ...values, isTouched: true });
+    };
+    const changeForm = (/** @type {{currentTarget: HTMLSelectElement}} */ { currentTarget: select }) => {
+        const converted = withForm(draft, select.value);
+        if (converted) change({ ...converted, subject: draft.subject ?? (draft.schemaId ? undefined : subject) });
+        else setRefusedForm({ label: select.selectedOptions[0].label });
+    };
     const part = label.toLowerCase();
     const forms = [...FORMATS.filter(({ value }) => subject || !isEncoded(value)), NULL_FORM];
     const unshown = draft.size ? `the original ${formatBytes(draft.size)}; type to replace it` : '';
@@ -155,14 +167,15 @@ function DraftField({ label, absent, subject, draft, onChange, ...rest }) {
             <${TextField} label=${label} placeholder=${draft.form === 'null' ? absent : unshown} draft=${draft} ...${rest}
                 onChange=${(/** @type {string} */ text) => change({ text, form: formAfter(draft, text) })} />
             <div class="records-form">
-                <select aria-label=${`Format of the ${part}`} name=${`${part}Format`} value=${draft.form}
-                    onInput=${(/** @type {{currentTarget: HTMLSelectElement}} */ event) => change({ form: event.currentTarget.value, subject: draft.subject ?? (draft.schemaId ? undefined : subject) })}>
+                <select aria-label=${`Format of the ${part}`} name=${`${part}Format`} value=${draft.form} onInput=${changeForm}>
                     ${forms.map(form => html`<option value=${form.value}>${form.label}</option>`)}
                 </select>
                 ${label === 'Value' && draft.form !== 'null' && isJsonText(draft.text) && html`
                     <${Button} onClick=${() => change({ text: indent(draft.text) })}>Indent<//>`}
             </div>
         </div>
+        ${refusedForm && html`
+            <${Notice} tone="bad">${`The ${part} cannot be converted to ${refusedForm.label}. To replace it, clear the field first.`}<//>`}
         ${draft.window && draft.form !== 'null' && html`<small>The key keeps its window ${draft.window}.</small>`}
         ${namesSchema && draft.message !== undefined && html`
             <${Field} inline label=${`Protobuf message of the ${part}`} name=${`${part}Message`} value=${draft.message}

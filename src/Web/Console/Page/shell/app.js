@@ -1,6 +1,7 @@
 import { render } from 'preact';
 import {
-    Empty, focusContent, Header, html, InlineError, Notice, redraw, route, session, setting, useErrorBoundary, useLayoutEffect, usePoll, useRef, useState,
+    Empty, focusContent, Header, html, InlineError, LateOutcomes, Notice, redraw, route, session, setting, useErrorBoundary, useLayoutEffect,
+    usePoll, useRef, useState,
 } from '../ui/index.js';
 import { findPage } from './areas.js';
 import { Banners, Footnotes } from './banners.js';
@@ -20,6 +21,7 @@ function App() {
         <button type="button" class="skip" onClick=${focusContent}>Skip to content</button>
         <${TopBar} />
         <${Banners} />
+        <${LateOutcomes} />
         <${Main} key=${JSON.stringify(route.segments.slice(0, 2))} error=${info.error} />
         <${Footnotes} />`;
 }

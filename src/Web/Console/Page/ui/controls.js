@@ -19,6 +19,15 @@ export function Button({ children, onClick, kind, write, shortcut, pressed, ...r
             onClick=${onClick && (() => onClick())} ...${rest}>${children}</button>`;
 }
 
+/** Keeps the second click of a double click from submitting a form. @param {MouseEvent} event */
+export const ignoreSecondClick = event => void (event.detail > 1 && event.preventDefault());
+
+/** Keeps a held Enter key from submitting a form again. @param {KeyboardEvent} event */
+export function ignoreHeldEnter(event) {
+    const addsLine = event.target instanceof HTMLTextAreaElement;
+    if (event.repeat && event.key === 'Enter' && !addsLine) event.preventDefault();
+}
+
 /**
  * Controls of a tool bar that a phone shows only on request.
  * @param {{label: Children, children: Children}} props

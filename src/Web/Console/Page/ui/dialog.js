@@ -1,5 +1,5 @@
 import { useId, useLayoutEffect, useRef } from 'preact/hooks';
-import { Button } from './controls.js';
+import { Button, ignoreHeldEnter } from './controls.js';
 import { html } from './html.js';
 import { focusContent } from './keys.js';
 
@@ -7,9 +7,10 @@ import { focusContent } from './keys.js';
 
 /**
  * A modal dialog, open while it is rendered. It takes the focus, keeps it inside, and gives it back.
- * @param {{title: string, onClose: () => void, children: Children, kind?: string}} props
+ * `onCancel` can prevent the browser's own closing, as by a phone's Back button.
+ * @param {{title: string, onClose: () => void, onCancel?: (event: Event) => void, children: Children, kind?: string}} props
  */
-export function Dialog({ title, onClose, children, kind }) {
+export function Dialog({ title, onClose, onCancel, children, kind }) {
     const dialog = useRef(/** @type {HTMLDialogElement | null} */ (null));
     const id = useId();
     useLayoutEffect(() => {
@@ -26,14 +27,14 @@ export function Dialog({ title, onClose, children, kind }) {
     // The browser's own closing reports itself later, when the next key may have been pressed already.
     const onKeyDown = (/** @type {KeyboardEvent} */ event) => {
         // The key that opened the dialog must not also answer it.
-        const addsLine = event.target instanceof HTMLTextAreaElement;
-        if (event.repeat && event.key === 'Enter' && !addsLine) event.preventDefault();
+        ignoreHeldEnter(event);
         if (event.key !== 'Escape' || event.isComposing || event.defaultPrevented) return;
         event.preventDefault();
         onClose();
     };
     return html`
-        <dialog ref=${dialog} class=${kind} aria-labelledby=${id} onKeyDown=${onKeyDown} onClose=${() => dialog.current?.open === false && onClose()}>
+        <dialog ref=${dialog} class=${kind} aria-labelledby=${id} onKeyDown=${onKeyDown} onCancel=${onCancel}
+            onClose=${() => dialog.current?.open === false && onClose()}>
             <div class="dialog-title"><h2 id=${id}>${title}</h2><${Button} kind="plain" aria-label="Close" onClick=${onClose}>✕<//></div>
             ${children}
         </dialog>`;

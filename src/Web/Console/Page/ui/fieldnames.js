@@ -1,6 +1,9 @@
 /** Quoted text is the user's own. The rest is `--drop-header`, `--headers spring` or `valueFormat=schema`. */
 const OPTION = /"[^"]*"|(?<![\w.-])(?:--([a-z][a-z-]*)(?: ([\w-]+))?|([a-z][A-Za-z]*)=(\S*?)(?=[.,;]?(?:\s|$)))/g;
 
+/** An example of a request's body, which a form has no use for. */
+const BODY_EXAMPLE = /, as in \{"\S*\}(?=\.)/g;
+
 /** @param {HTMLInputElement | HTMLSelectElement} control */
 const labelOf = control => control.labels?.[0]?.textContent ?? control.getAttribute('aria-label');
 
@@ -15,7 +18,7 @@ const choiceOf = (control, value) => [...control.querySelectorAll('option')].fin
  * @param {string} message
  * @param {HTMLFormElement | null} form
  */
-export const withFieldNames = (message, form) => message.replace(OPTION, (whole, option, nextWord, parameter, value) => {
+export const withFieldNames = (message, form) => message.replace(BODY_EXAMPLE, '').replace(OPTION, (whole, option, nextWord, parameter, value) => {
     const name = parameter ?? option?.replace(/-./g, (/** @type {string} */ pair) => pair[1].toUpperCase());
     const control = name && form?.elements.namedItem(name);
     if (!(control instanceof HTMLInputElement || control instanceof HTMLSelectElement)) return whole;

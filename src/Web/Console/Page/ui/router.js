@@ -1,4 +1,4 @@
-import { useLayoutEffect, useState } from 'preact/hooks';
+import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { redraw } from './html.js';
 
 /** @typedef {Record<string, string | number | boolean | null | undefined>} Query Empty, false and missing values are left out. */
@@ -7,6 +7,9 @@ const KEPT_ENTRIES = 30;
 
 /** @type {Map<number, Map<string, any>>} What Back restores, for each entry of the browser's history. */
 const entries = new Map();
+
+/** @type {Set<{current: (() => boolean) | null}>} */
+const guards = new Set();
 
 /** The current address: `#/topics/a?q=b` has the segments `topics` and `a`. `kept` belongs to its history entry. */
 export const route = { segments: /** @type {string[]} */ ([]), query: new URLSearchParams(), kept: /** @type {Map<string, any>} */ (new Map()) };
@@ -39,7 +42,7 @@ export function go(address, { replace = false } = {}) {
     read(address);
     try {
         if (replace) history.replaceState(history.state, '', address);
-        else history.pushState({ id: Math.random(), previous: location.hash || '#/' }, '', address);
+        else history.pushState({ id: Math.random(), index: shownIndex + 1, previous: location.hash || '#/' }, '', address);
     } catch {
         // Browsers limit the rate of these calls. The page follows anyway.
     }
@@ -76,6 +79,25 @@ export function useKept(name, initial) {
     return state;
 }
 
+/**
+ * Asks a function before Back or Forward changes the address. The browser itself asks before it leaves or reloads the console.
+ * @param {(() => boolean) | null} mayLeave Null asks nothing.
+ */
+export function useLeaveGuard(mayLeave) {
+    const latest = useRef(mayLeave);
+    latest.current = mayLeave;
+    useLayoutEffect(() => {
+        if (!mayLeave) return;
+        const stop = new AbortController();
+        guards.add(latest);
+        addEventListener('beforeunload', event => event.preventDefault(), { signal: stop.signal });
+        return () => {
+            guards.delete(latest);
+            stop.abort();
+        };
+    }, [!mayLeave]);
+}
+
 /** @param {string} address */
 function read(address) {
     const [segments, ...query] = address.replace(/^#?\/?/, '').split('?');
@@ -97,16 +119,23 @@ function enter() {
     entries.set(id, route.kept);
     if (entries.size > KEPT_ENTRIES) entries.delete([...entries.keys()][0]);
     shown = location.hash || '#/';
+    shownIndex = history.state?.index ?? 0;
     redraw();
 }
 
 function follow() {
-    if (!history.state?.id) history.replaceState({ id: Math.random(), previous: shown }, '');
+    if (!history.state?.id) history.replaceState({ id: Math.random(), index: shownIndex + 1, previous: shown }, '');
+    // The browser has moved already, so a refusal moves it back.
+    const stepsBack = shownIndex - history.state.index;
+    if (stepsBack && [...guards].some(guard => guard.current?.() === false)) {
+        history.go(stepsBack);
+        return;
+    }
     read(location.hash);
     enter();
 }
 
-let shown = '';
+let shown = '', shownIndex = 0;
 history.scrollRestoration = 'manual';
 addEventListener('popstate', follow);
 follow();

@@ -1,6 +1,7 @@
 import { setting } from './settings.js';
 
 const MINUTE = 60_000, DAY = 86_400_000;
+const UNIT_MS = /** @type {Record<string, number>} */ ({ ms: 1, s: 1000, m: MINUTE, h: 60 * MINUTE, d: DAY });
 const LAST_TIME = 253_402_200_000_000;
 
 export const browserZone = Intl.DateTimeFormat().resolvedOptions().timeZone ?? 'UTC';
@@ -83,4 +84,17 @@ export function parseTime(text, day = Date.now()) {
     if (offset) return [offset.length === 1 ? wall : wall - offsetMs(offset)];
     const offsets = new Set([formatOffset(wall - DAY), formatOffset(wall + DAY)]);
     return [...offsets].flatMap(candidate => formatOffset(wall - offsetMs(candidate)) === candidate ? wall - offsetMs(candidate) : []);
+}
+
+/**
+ * Reads what `parseTime` does, milliseconds since 1970, and a distance from now. `2h` and `-2h` are in the past, as in `TimeText.cs`.
+ * @param {string} text
+ * @param {number} [day]
+ */
+export function parseAnyTime(text, day) {
+    const [, sign, number, unit] = /^@?([+-]?)(\d*\.?\d+)(ms|[smhd])?$/.exec(text.trim()) ?? [];
+    if (!number) return parseTime(text, day);
+    const direction = sign === '+' ? 1 : -1;
+    const time = unit ? Date.now() + direction * Math.round(Number(number) * UNIT_MS[unit]) : Number(sign + number);
+    return Number.isInteger(time) && time >= 0 && time < LAST_TIME ? [time] : [];
 }

@@ -14,9 +14,9 @@ namespace Compat.Web.Console.Records.Sending;
 /// <summary>Runs a <see cref="WritePlan"/> for a request, and answers it.</summary>
 internal static class RecordImporter
 {
-    /// <summary>The records are read several times, and must be new objects each time.</summary>
+    /// <summary>The records are read several times, and must be new objects each time. The caution is the first warning.</summary>
     public static async Task SendAsync(
-        ConsoleCall call, ConsoleWriteTarget target, WriteOptions options, Func<WriteWarnings, IEnumerable<RecordLine>> read)
+        ConsoleCall call, ConsoleWriteTarget target, WriteOptions options, string? caution, Func<WriteWarnings, IEnumerable<RecordLine>> read)
     {
         target.DemandWritable();
         List<string> lines = [];
@@ -37,12 +37,13 @@ internal static class RecordImporter
             throw ConsoleException.BadRequest("""The body has no record. One looks like {"key":"42","value":"hello"}.""");
         }
 
-        string[] details = [.. plan.Describe(), .. notes, .. lines];
+        List<string> allWarnings = caution is null ? lines : [caution, .. lines];
+        string[] details = [.. plan.Describe(), .. notes, .. allWarnings];
         call.Expect("The topic's schema, its partitions or the warnings", $"{target.Partitions} {string.Join(' ', details)}");
         var reply = new SendReply(target.Topic, plan.Count, plan.Skipped)
         {
             Partitions = plan.Partitions.ToDictionary(),
-            Warnings = lines.Count > 0 ? lines : null,
+            Warnings = allWarnings.Count > 0 ? allWarnings : null,
         };
         if (!call.DryRun)
         {
