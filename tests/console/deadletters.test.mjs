@@ -59,6 +59,7 @@ test("a framework's dead letters are found, and those of a search go back", asyn
     await page.getByRole('region', { name: 'failed' }).getByRole('button', { name: 'Send back…' }).click();
     await dialog.getByLabel('To topic').fill('nowhere');
     await dialog.getByText('2 stay: there is no topic nowhere.').waitFor();
+    assert.ok(await dialog.getByRole('button', { name: 'Send back', exact: true }).isDisabled());
 });
 
 test('the preview shows what a search selects, and a mistake can be repeated', async t => {

@@ -3,6 +3,8 @@ import test from 'node:test';
 import { confirm } from './confirm.mjs';
 import { openPage, startBroker, until } from './harness.mjs';
 
+const AUTHORIZER = 'org.apache.kafka.metadata.authorizer.StandardAuthorizer';
+
 test('an open transaction shows what it hides, and its abort frees the readers and fences the producer', async t => {
     const broker = await startBroker(t, { args: ['--brokers', '3'], settings: { 'num.partitions': 3 } });
     await broker.kcat(['-P', '-t', 'orders', '-p', '0'], 'before\n');
@@ -98,7 +100,7 @@ input()`);
 });
 
 test('empty lists say that the rights may hide transactions and clients', async t => {
-    const broker = await startBroker(t, { settings: { 'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer' } });
+    const broker = await startBroker(t, { settings: { 'authorizer.class.name': AUTHORIZER } });
     const page = await openPage(t, broker, '#/transactions');
     await page.getByText('No open transactions, as far as you may see').waitFor();
     await page.getByText('Some transactions may be hidden').waitFor();
@@ -106,4 +108,10 @@ test('empty lists say that the rights may hide transactions and clients', async 
     await page.getByText('No request matches, as far as you may see').waitFor();
     await page.getByRole('navigation').getByRole('link', { name: 'Clients' }).click();
     await page.getByText('Some clients and requests may be hidden').waitFor();
+
+    const settings = { 'authorizer.class.name': AUTHORIZER, 'allow.everyone.if.no.acl.found': true };
+    const open = await startBroker(t, { settings });
+    await open.api('POST', 'topics', { name: 'orders' });
+    const overview = await openPage(t, open);
+    await overview.getByText('No problems, as far as you may see').waitFor();
 });

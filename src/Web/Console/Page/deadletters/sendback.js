@@ -127,6 +127,7 @@ export function SendSearched({ search = {}, ...rest }) {
 const RedriveDialog = ({ topic, body, query, ...rest }) => html`
     <${ActionDialog} danger title="Send dead letters back" verb="Send back" ...${rest}
         request=${body && { method: 'POST', path: path`dead-letters/${topic}/redrive`, query, body }}
+        isEmpty=${(/** @type {RedrivePlan} */ plan) => plan.count === 0}
         details=${(/** @type {RedrivePlan} */ plan) => html`<${Preview} topic=${topic} plan=${plan} />`} />`;
 
 /** @param {{topic: string, plan: RedrivePlan}} props */

@@ -1,4 +1,4 @@
-import { Header, html, Pending, plural, route, setQuery, Status, useLayoutEffect, usePoll } from '../ui/index.js';
+import { Header, html, Pending, plural, route, session, setQuery, Status, useLayoutEffect, usePoll } from '../ui/index.js';
 import { Activity } from './activity.js';
 import { Flow } from './flow.js';
 import { Problems } from './problems.js';
@@ -26,7 +26,7 @@ export function Overview() {
         summary.brokers < summary.registeredBrokers ? `${summary.brokers} of ${brokers}` : summary.brokers > 1 && brokers,
         html`<a href="#/topics">${plural(summary.topics, 'topic')}</a>`,
         summary.groups > 0 && html`<a href="#/groups">${plural(summary.groups, 'group')}</a>`,
-        !isStart && isHealthy && html`<${Status} tone="good">No problems<//>`,
+        !isStart && isHealthy && html`<${Status} tone="good">No problems${session.info?.authorizer && ', as far as you may see'}<//>`,
     ];
     return html`
         <${Header} title=${isStart ? 'First steps' : 'Overview'} facts=${facts}>

@@ -1,4 +1,4 @@
-import { ActionDialog, Button, Field, go, html, path, useState } from '../ui/index.js';
+import { ActionDialog, Button, Field, FileField, go, html, path, useState } from '../ui/index.js';
 
 /** @import { SchemaPlan, SubjectVersion } from './json.js' */
 
@@ -36,12 +36,9 @@ function RegisterDialog({ current, onClose }) {
         setFileName('');
         setError(undefined);
     };
-    const load = async (/** @type {HTMLInputElement} */ input) => {
-        const file = input.files?.[0];
+    const load = async (/** @type {File | undefined} */ file) => {
         if (!file) return;
         const text = await readText(file).catch(() => null);
-        // The browser reports no change if the same file is chosen again.
-        input.value = '';
         edit(text ?? '');
         setFileName(file.name);
         setType('');
@@ -56,11 +53,7 @@ function RegisterDialog({ current, onClose }) {
             onClose=${onClose} onDone=${onDone}>
             ${!current && html`<${Field} mono label="Subject" hint="Such as orders-value" value=${subject} onChange=${setSubject} />`}
             <${Field} mono label="Schema" name="schema" rows="12" value=${schema} onChange=${edit} />
-            <label class="field">
-                <small>Or a file: .avsc, .proto or .json${fileName && ` (${fileName} is loaded)`}</small>
-                <input type="file"
-                    onChange=${(/** @type {{currentTarget: HTMLInputElement}} */ event) => load(event.currentTarget)} />
-            </label>
+            <${FileField} label="Or a file: .avsc, .proto or .json" onChange=${load} />
             <${Field} label="Type" name="type" options=${TYPE_CHOICES} value=${type} onChange=${setType} />
             ${basedOn && html`
                 <${Field} label="Use the latest version of each import" name="latestImports" value=${latestImports} onChange=${setLatestImports} />`}

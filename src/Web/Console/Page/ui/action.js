@@ -60,6 +60,7 @@ function usePlan(request) {
  * @param {(result: any) => void} [props.onDone]
  * @param {(plan: any) => Children} [props.details] Shows more of the dry run's answer.
  * @param {boolean} [props.danger] The button waits until the plan is in view.
+ * @param {(plan: any) => boolean} [props.isEmpty] Whether a plan of a `danger` dialog changes nothing, which disables the button.
  * @param {Failure} [props.error] What is wrong with the fields.
  * @param {string[]} [props.warnings] The form's own warnings, which join those of the plan.
  * @param {(message: string) => string} [props.reword] Adapts the broker's messages further, after the fields have got their labels.
@@ -67,7 +68,7 @@ function usePlan(request) {
  * @param {Children} [props.children]
  */
 export function ActionDialog({
-    title, verb, request, onClose, onDone, details, danger, error, warnings: ownWarnings = [], reword = text => text, progress, children,
+    title, verb, request, onClose, onDone, details, danger, isEmpty, error, warnings: ownWarnings = [], reword = text => text, progress, children,
 }) {
     const form = useRef(/** @type {HTMLFormElement | null} */ (null));
     const preview = usePlan(request), { plan, isCurrent } = preview;
@@ -107,7 +108,7 @@ export function ActionDialog({
             if (isAnswer) preview.renew();
         }
     };
-    const isReady = request !== null && !isActing && (!danger || (isCurrent && !!plan));
+    const isReady = request !== null && !isActing && (!danger || (isCurrent && !!plan && !isEmpty?.(plan)));
     const confirm = (/** @type {Event} */ event) => {
         event.preventDefault();
         if (!isReady) return;
