@@ -20,6 +20,7 @@ using Compat.Tools.States;
 using Compat.Tools.Storage;
 using Compat.Tools.TestClusters;
 using Compat.Tools.Topics;
+using Compat.Tools.Tracing;
 using Compat.Tools.Transactions;
 using Compat.Tools.Versions;
 
@@ -69,6 +70,7 @@ public static class ToolList
         // Consuming
         new("console-consumer", ConsoleConsumerTool.Declare),
         new("read", ReadTool.Declare, IsKafkaTool: false),
+        new("trace", TraceTool.Declare, IsKafkaTool: false),
         new("pull", PullTool.Declare, IsKafkaTool: false),
         new("console-share-consumer", ConsoleShareConsumerTool.Declare),
         new("consumer-perf-test", ConsumerPerfTestTool.Declare),

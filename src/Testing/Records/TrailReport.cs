@@ -1,4 +1,6 @@
 using Compat.Brokers.Logging;
+using Compat.Client.Reading;
+using Compat.Operations.Tracing;
 using Compat.Platform.Processes;
 using Compat.Testing.Traffic;
 using Compat.Wire;
@@ -16,7 +18,7 @@ internal sealed class TrailReport
     private const int MaxLineLength = 1000;
 
     // The search ends by itself, unless a broker stops answering.
-    private static readonly TimeSpan HangLimit = 2 * TrailSearch.TimeLimit;
+    private static readonly TimeSpan HangLimit = 2 * TailLimits.AfterFailure.Time;
 
     private readonly TestKafka _kafka;
     private readonly string? _awaitedTopic;
@@ -70,7 +72,7 @@ internal sealed class TrailReport
 
     private async Task WriteAsync(WantedRecord wanted)
     {
-        if (_kafka.Client.LatestImage is not { } metadata)
+        if (_kafka.Client.LatestImage is null)
         {
             return;
         }
@@ -78,19 +80,22 @@ internal sealed class TrailReport
         // The latest writes are searched first, in case the limits end the search.
         IEnumerable<KafkaRequest> writes = _traffic.Where(request => request is { Api: Api.Produce, Errors.Count: 0 }).Reverse();
         List<string> written = [.. writes.SelectMany(request => request.Topics).Distinct().Where(IsOther)];
-        IEnumerable<string> topics = written.Union(metadata.Topics.ByName.Keys.Where(IsOther).Order(StringComparer.Ordinal));
         List<TestInput> inputs = _kafka.Consumers.Inputs.ListRecentBeside(_awaitedTopic);
-        var search = new TrailSearch(_kafka, wanted);
-        var clues = new TrailClues(wanted, await search.ReadInputsAsync(inputs));
+        _kafka.Memory.MakeRoom();
+        using var reader = new TailReader(_kafka.Client.Requests, TailLimits.AfterFailure, CancellationToken.None);
+        List<PartitionRange> stored = await reader.ListAsync(topic => IsOther(topic) || inputs.Exists(input => input.Partition.Topic == topic));
+        ILookup<string, PartitionRange> byTopic = stored.ToLookup(range => range.Partition.Topic);
+        IEnumerable<PartitionRange> others = written.Union(byTopic.Select(topic => topic.Key).Where(IsOther)).SelectMany(topic => byTopic[topic]);
+        var records = new TrailRecords(_kafka, reader, wanted);
+        var clues = new TrailClues(wanted, await records.ReadInputsAsync(inputs, stored));
         bool hasClues = clues.Suspects.Count > 0 || wanted.Key is not null || wanted.Headers.Count > 0;
-        List<Sighting> sightings = hasClues ? [.. (await search.FindAsync(topics, clues)).Take(MaxSightings)] : [];
+        List<Sighting> sightings = hasClues ? [.. (await records.FindAsync(others, clues)).Take(MaxSightings)] : [];
 
         await WriteSightingsAsync(sightings);
         await WriteInputsAsync(clues.Suspects, inputs);
-        if (search.Gaps.Count > 0)
+        if (reader.Gaps.Count > 0)
         {
-            string more = search.Gaps.Count > MaxGaps ? $"; and {search.Gaps.Count - MaxGaps} more" : "";
-            _lines.Add($"{Incomplete}: {string.Join("; ", search.Gaps.Take(MaxGaps))}{more}.");
+            _lines.Add($"{Incomplete}: {reader.Gaps.Describe(MaxGaps)}.");
         }
         else if (sightings.Count == 0 && clues.Suspects.Count > 0)
         {

@@ -30,6 +30,7 @@ internal static class ReadTool
         OnFailure = (run, error) => run.Fail($"compat read: {error.Message}"),
         Options =
         [
+            TopicPattern.Declare("also read the topics"),
             Option.Value("last", "N", "only the newest N of the selected records").Short('n'),
             Option.Flag("follow", "wait for new records at the end").Short('f'),
             .. TimeOptions.Range("records"),
@@ -57,7 +58,8 @@ internal static class ReadTool
         string end = TimeOptions.EndOption(arguments);
         arguments.Exclude(end, "follow");
         List<string> names = [.. arguments.Words.Distinct()];
-        UsageException.ThrowIf(names.Count == 0, "Name at least one topic, as in: compat read orders");
+        Func<string, bool>? fitsPattern = TopicPattern.Of(arguments);
+        UsageException.ThrowIf(names.Count == 0 && fitsPattern is null, "Name at least one topic, as in: compat read orders");
         Dictionary<string, string> properties = PropertiesOf(run);
         AllowedFindings allowed = AllowOption.Read(arguments);
         bool hidesUnasked = properties.TryAdd(IsolationLevel, "read_committed");
@@ -75,10 +77,14 @@ internal static class ReadTool
         };
         KafkaClient client = await run.ConnectAsync(properties, "the client settings cannot be used");
         await client.ConnectAsync(run.Interrupted);
+        if (fitsPattern is not null)
+        {
+            names = [.. names.Union(await FindFittingAsync(run, client, fitsPattern))];
+        }
+
         bool isAsked = arguments.Has("registry") || formats.NeedsSchema;
         RemoteSchemas? schemas = isAsked ? run.RegistryOfCommand(properties) : await run.FindBrokerSchemasAsync(client);
-        Dictionary<string, ReadTopic> topics =
-            names.ToDictionary(name => name, name => new ReadTopic(run, name, SchemasOf(name), isAsked, formats, names.Count > 1));
+        Dictionary<string, ReadTopic> topics = names.ToDictionary(name => name, Open);
         var printer = new ReadPrinter(run.Out, topics, maxMessages);
         var watch = new LogWatch(client, run.Interrupted);
         List<TopicPartition> partitions = [];
@@ -156,15 +162,17 @@ internal static class ReadTool
         if (arguments.Has("follow"))
         {
             long startOfSkipped = (last ?? selection.Since ?? offset) is null ? OffsetRequests.Earliest : OffsetRequests.Latest;
-            Subscription subscription = names is [var only] ? new(only) : new(topics.ContainsKey);
+            Subscription subscription = names is [var only] && fitsPattern is null
+                ? new(only)
+                : new(name => names.Contains(name) || fitsPattern?.Invoke(name) == true);
             var consumer = new Consumer(client, options, new SoleMember(client, options, subscription, partition))
             {
                 StartOf = each => skipped.Contains(each) ? startOfSkipped : ranges.EndOf(each),
             };
-            await FollowAsync(run, consumer, ranges, printer);
+            await FollowAsync(run, consumer, printer, VisitNew);
         }
 
-        int exitCode = topics.Values.Max(topic => topic.ReportUndecoded());
+        int exitCode = topics.Values.Select(topic => topic.ReportUndecoded()).DefaultIfEmpty().Max();
         if (!allowed.Contains(FindingKind.UnknownName) && selection.FindUnknownName() is { } unknown)
         {
             ReportGap(OutputWriter.Escape($"{unknown} {AllowedFindings.OptOut(FindingKind.UnknownName)}"));
@@ -179,6 +187,16 @@ internal static class ReadTool
 
         return isIncomplete ? 1 : exitCode;
 
+        ReadTopic Open(string name) => new(run, name, SchemasOf(name), isAsked, formats, isOneOfSeveral: names.Count > 1 || fitsPattern is not null);
+
+        void VisitNew(FetchedRecords records)
+        {
+            // A topic that fits the pattern may have been created meanwhile.
+            string name = records.Partition.Topic;
+            topics[name] = topics.GetValueOrDefault(name) ?? Open(name);
+            ranges.VisitNew(records, printer.Print);
+        }
+
         // In other topics, a value that begins with zeros is more likely a number than a schema id.
         RemoteSchemas? SchemasOf(string topic) => isAsked || HasValueSubject(schemas, topic) ? schemas : null;
 
@@ -189,6 +207,21 @@ internal static class ReadTool
             isIncomplete = true;
             run.Error.WriteLine($"compat read: {text}");
         }
+    }
+
+    private static async Task<List<string>> FindFittingAsync(ToolRun run, KafkaClient client, Func<string, bool> fitsPattern)
+    {
+        List<TopicMetadata> all = await client.DescribeTopicsAsync(topics: null, run.Interrupted);
+        List<string> fitting = [.. all.Select(topic => topic.Name).Where(fitsPattern).Order(StringComparer.Ordinal)];
+        if (fitting.Count == 0 && !run.Arguments.Has("follow"))
+        {
+            throw new ToolException($"no topic fits the pattern {run.Arguments.Text(TopicPattern.Name)}")
+            {
+                Advice = "The pattern must fit the whole name, as 'orders.*' does. compat look lists the topics.",
+            };
+        }
+
+        return fitting;
     }
 
     private static async Task PrintAsync(TopicRanges ranges, ReadPrinter printer)
@@ -254,13 +287,13 @@ internal static class ReadTool
         }
     }
 
-    private static async Task FollowAsync(ToolRun run, Consumer consumer, TopicRanges ranges, ReadPrinter printer)
+    private static async Task FollowAsync(ToolRun run, Consumer consumer, ReadPrinter printer, Action<FetchedRecords> visit)
     {
         try
         {
             while (!printer.IsDone)
             {
-                ranges.VisitNew(await consumer.ReadAsync(run.Interrupted), printer.Print);
+                visit(await consumer.ReadAsync(run.Interrupted));
                 printer.Flush();
             }
         }

@@ -58,7 +58,7 @@ public sealed partial class HelpTests
         BrokerCommands.Status => ["--cluster-secret-file", "--certificates", "--from", "--dry-run", "--no-flush", "--durable", "--health", "--version"],
 
         // In these commands, it only makes a closed output pipe an error.
-        "run" or "test-server" or "links" or "completion" or "send" or "look" or "redrive" or "save" or "restore" or "schema" =>
+        "run" or "test-server" or "links" or "completion" or "send" or "look" or "trace" or "redrive" or "save" or "restore" or "schema" =>
             ["--strict"],
         _ => [],
     };

@@ -27,6 +27,7 @@ public sealed class OwnCommandsTests
         ["compat test-server"] = new("--max-cluster", "--max-clusters", "--max-clusters 0", "--max-clusters must be a number from 1 to 10000; got \"0\""),
         ["compat send"] = new("--haeder", "--header", "t v --partition x", BadPartition),
         ["compat read"] = new("--folow", "--follow", "t --partition x", BadPartition),
+        ["compat trace"] = new("--folow", "--follow", "--key 7 --output xml", "--output must be text or json; got \"xml\""),
         ["compat empty"] = new("--dryrun", "--dry-run", "t --partition x", BadPartition),
         ["compat look"] = new("--internl", "--internal", "--output xml", "--output must be text or json; got \"xml\""),
         ["compat pull"] = new("--dryrun", "--dry-run", "t --to a.tar --offsets x", "--offsets must be FIRST-LAST, such as 100-199; got \"x\""),

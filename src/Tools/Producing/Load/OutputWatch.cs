@@ -63,7 +63,7 @@ internal sealed class OutputWatch(
 
     /// <summary>Says where the inputs without an output went. Call it after <see cref="FinishAsync"/>.</summary>
     public Task<List<string>> TraceMissingAsync(Dictionary<TopicPartition, long> inputEnds, CancellationToken interrupted) =>
-        new MissingTrail(client, Ledger, samples, text).FindAsync(inputEnds, plan.Outputs, interrupted);
+        new MissingInputs(client, Ledger, samples, text).FindAsync(inputEnds, plan.Outputs, interrupted);
 
     public async ValueTask DisposeAsync()
     {

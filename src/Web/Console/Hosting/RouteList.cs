@@ -11,6 +11,7 @@ using Compat.Web.Console.Problems;
 using Compat.Web.Console.Records;
 using Compat.Web.Console.Schemas;
 using Compat.Web.Console.Topics;
+using Compat.Web.Console.Trace;
 using Compat.Web.Console.Transactions;
 using Compat.Web.Console.Why;
 
@@ -42,6 +43,7 @@ internal static class RouteList
         ConnectRoutes.Add(routes);
         new TopicRoutes(figures, groups).Add(routes);
         RecordRoutes.Add(routes);
+        TraceRoute.Add(routes);
         new WhyRoutes(groups).Add(routes);
         new GroupRoutes(groups, new BlockedGroups(parties).FindAsync).Add(routes);
         ClientRoutes.Add(routes);

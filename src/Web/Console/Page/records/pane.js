@@ -1,3 +1,4 @@
+import { Trace } from '../trace/trace.js';
 import {
     Button, Facts, formatBytes, formatCount, formatIso, html, InlineError, may, Notice, Pending, plural, route, Tabs, useCommands, useKept, useLayoutEffect, usePoll,
     useRef, useState,
@@ -63,7 +64,10 @@ function Content({ record, path, tab, onTab }) {
     if (record.marker || record.problem) return html`<${InlineError} error=${record.problem && new Error(record.problem)} /><${Batch} record=${record} />`;
     const formats = formatsOf(record.topic);
     const key = { payload: record.key, path: `${path}/key`, formats }, value = { payload: record.value, path: `${path}/value`, formats };
-    const tabs = [{ id: 'value', label: 'Value' }, { id: 'headers', label: `Headers ${formatCount(record.headerCount)}` }, { id: 'raw', label: 'Raw' }, { id: 'batch', label: 'Batch' }];
+    const tabs = [
+        { id: 'value', label: 'Value' }, { id: 'headers', label: `Headers ${formatCount(record.headerCount)}` }, { id: 'raw', label: 'Raw' },
+        { id: 'batch', label: 'Batch' }, { id: 'trace', label: 'Trace' },
+    ];
     return html`
         <div class="records-part">
             <${PartTools} part=${key} what="key" title="Key" />
@@ -82,6 +86,7 @@ function Content({ record, path, tab, onTab }) {
                 <${PartTools} part=${value} what="value" title="Value" /><${Dump} part=${value} />
                 <p>Key</p><${Dump} part=${key} />`}
             ${tab === 'batch' && html`<${Batch} record=${record} />`}
+            ${tab === 'trace' && html`<${Trace} record=${path} />`}
         </div>`;
 }
 
