@@ -85,6 +85,24 @@ public sealed class ReadToolTests(SharedKafka shared)
     }
 
     [Fact]
+    public async Task A_pattern_selects_whole_names_and_follows_new_topics()
+    {
+        string name = Names.Unique("topic");
+        await shared.Kafka.Topic($"{name}.a").ProduceAsync(null, "1");
+        await shared.Kafka.Topic($"other.{name}.a").ProduceAsync(null, "2");
+        string[] arguments = ["--topics", $@"{name}\..", "--format", "%t=%s "];
+        Assert.Equal($"{name}.a=1 ", (await shared.RunAsync("read", arguments)).Succeeded());
+
+        using var call = new ToolCall();
+        string[] follow = ["--follow", "--max-messages", "2", "--command-property", "metadata.max.age.ms=100"];
+        Task<ToolResult> running = call.StartAsync("read", [.. arguments, .. follow, "-b", shared.Address]);
+        await Eventually.True(() => call.Out.Length > 0);
+        await shared.Kafka.Topic($"{name}.b").ProduceAsync(null, "3");
+
+        Assert.Equal($"{name}.a=1 {name}.b=3 ", (await running).Succeeded());
+    }
+
+    [Fact]
     public async Task Last_counts_records_and_not_offsets()
     {
         string topic = Names.Unique("topic");
@@ -118,6 +136,8 @@ public sealed class ReadToolTests(SharedKafka shared)
 
     [Theory]
     [InlineData("--follow", "compat read: Name at least one topic, as in: compat read orders")]
+    [InlineData("--topics never-.*", "compat read: no topic fits the pattern never-.*")]
+    [InlineData("--topics *", "compat read: --topics must be a regular expression such as 'orders.*'; got \"*\"")]
     [InlineData("never-created", "compat read: topic never-created does not exist")]
     [InlineData("TOPIC -p 1", "compat read: topic TOPIC has no partition 1; its last one is 0")]
     [InlineData("TOPIC -p 0 -o 1@5", "compat read: --offset 1@5 and --partition 0 name different partitions")]

@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text.Json;
 using Compat.Client.Cluster;
 using Compat.Wire;
@@ -8,8 +9,8 @@ namespace Compat.Operations.Tracing;
 /// <summary>The crash loops and stalls that the console's overview has. Offsets alone cannot tell a stuck group from a slow one.</summary>
 internal static class GroupTroubles
 {
-    /// <summary>The message for each such group; none from Apache Kafka, or from a broker without a console.</summary>
-    public static async Task<Dictionary<string, string>> ReadAsync(KafkaClient client, CancellationToken cancellation)
+    /// <summary>The message for each partition that such a problem names; none from Apache Kafka, or from a broker without a console.</summary>
+    public static async Task<Dictionary<(string Group, TopicPartition), string>> ReadAsync(KafkaClient client, CancellationToken cancellation)
     {
         DiagnoseResponse response;
         try
@@ -21,7 +22,7 @@ internal static class GroupTroubles
             return [];
         }
 
-        Dictionary<string, string> troubles = [];
+        Dictionary<(string, TopicPartition), string> troubles = [];
         if (response.Overview.IsEmpty)
         {
             return troubles;
@@ -30,15 +31,33 @@ internal static class GroupTroubles
         using JsonDocument overview = JsonDocument.Parse(response.Overview);
         foreach (JsonElement problem in overview.RootElement.GetProperty("problems").EnumerateArray())
         {
-            bool isStuck = TextOf(problem, "code") is "crash-loop" or "stalled" or "poll-timeout" or "blocked";
-            if (isStuck && TextOf(problem, "link").Split('/', '?') is ["groups", var group, ..])
+            bool isStuck = TextOf(problem, "code") is "crash-loop" or "stalled" or "poll-timeout";
+            if (!isStuck || TextOf(problem, "link").Split('/', '?') is not ["groups", var group, ..])
             {
-                troubles.TryAdd(Uri.UnescapeDataString(group), TextOf(problem, "message"));
+                continue;
+            }
+
+            foreach (TopicPartition partition in PartitionsOf(problem))
+            {
+                troubles.TryAdd((Uri.UnescapeDataString(group), partition), TextOf(problem, "message"));
             }
         }
 
         return troubles;
     }
 
-    private static string TextOf(JsonElement problem, string name) => problem.TryGetProperty(name, out JsonElement text) ? text.GetString() ?? "" : "";
+    /// <summary>A problem links to each record that it names.</summary>
+    private static IEnumerable<TopicPartition> PartitionsOf(JsonElement problem)
+    {
+        foreach (JsonElement name in problem.GetProperty("names").EnumerateArray())
+        {
+            if (TextOf(name, "link").Split('/') is ["topics", var topic, var index, _]
+                && int.TryParse(index, CultureInfo.InvariantCulture, out int partition))
+            {
+                yield return new TopicPartition(topic, partition);
+            }
+        }
+    }
+
+    private static string TextOf(JsonElement item, string name) => item.TryGetProperty(name, out JsonElement text) ? text.GetString() ?? "" : "";
 }

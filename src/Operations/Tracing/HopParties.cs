@@ -48,14 +48,15 @@ internal sealed class HopParties(KafkaClient client, SearchGaps gaps)
         }
     }
 
-    private static void Describe(List<Hop> hops, List<GroupView> groups, Dictionary<string, string> troubles)
+    private static void Describe(List<Hop> hops, List<GroupView> groups, Dictionary<(string, TopicPartition), string> troubles)
     {
         foreach (IGrouping<TopicPartition, Hop> ofPartition in hops.GroupBy(hop => hop.Place.Partition))
         {
             List<GroupView> readers = groups.FindAll(group => Reads(group, ofPartition.Key));
             foreach (Hop hop in ofPartition)
             {
-                IEnumerable<HopGroup> all = readers.Select(group => Describe(group, hop.Place, troubles.GetValueOrDefault(group.Id)));
+                IEnumerable<HopGroup> all = readers
+                    .Select(group => Describe(group, hop.Place, troubles.GetValueOrDefault((group.Id, ofPartition.Key))));
                 hop.Groups = [.. all.OrderBy(group => group.State == Passed).Take(MaxGroupsPerHop)];
                 hop.GroupCount = readers.Count;
             }
@@ -72,11 +73,11 @@ internal sealed class HopParties(KafkaClient client, SearchGaps gaps)
         (string state, string facts) = offset switch
         {
             _ when offset > place.Offset => (Passed, "has passed it."),
-            null => ("unknown", "has committed nothing in this partition."),
+            null => (trouble is null ? "unknown" : "stuck", "has committed nothing in this partition."),
 
             // A share group finishes records in any order, and reports only its first unfinished one.
             _ when offset < place.Offset && group.Type == GroupView.Share => ("unknown", $"may have finished it, but not offset {offset}."),
-            _ when trouble is not null => ("stuck", $"has not passed it, and is at offset {offset}."),
+            _ when trouble is not null => ("stuck", $"is stuck at offset {offset}."),
             _ => ("before", $"has not passed it, and is at offset {offset}."),
         };
         string message = $"Group {group.Id} {facts}";
