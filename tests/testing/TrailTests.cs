@@ -175,7 +175,7 @@ public sealed class TrailTests : IAsyncLifetime
         string failure = await FailureAsync(kafka.Topic("invoices").ShouldReceiveAsync(key: "42", within: TimeSpan.Zero));
 
         Assert.StartsWith("No record with key \"42\" has come to invoices", failure);
-        Assert.Contains($"{Incomplete}: payments-0 cannot be read: it has no running leader.\n", failure);
+        Assert.Matches($@"{Incomplete}: payments-0 cannot be read: (it has no running leader|broker \d is not among the running brokers)\.\n", failure);
     }
 
     [Fact]

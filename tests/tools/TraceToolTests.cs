@@ -147,12 +147,13 @@ public sealed class TraceToolTests(SharedKafka shared) : IAsyncDisposable
     public async Task A_crash_loop_makes_a_group_stuck_only_in_its_partition()
     {
         string topic = _prefix + "a";
-        await shared.Kafka.CreateTopicAsync(topic);
-        await shared.Kafka.Topic(topic).ProduceAsync("poison", "v");
-        await shared.Kafka.Topic(topic).ProduceAsync("1", "v");
-        await WriteAsync("b", "1", "v", 1);
-        await CommitAsync("billing", "a", 0);
-        await CommitAsync("billing", "b", 0);
+        await shared.Kafka.CreateTopicAsync(topic, partitions: 2);
+        await shared.Kafka.Topic(topic).ProduceAsync("1", "v", partition: 0);
+        await shared.Kafka.Topic(topic).ProduceAsync("poison", "v", partition: 1);
+        await shared.Kafka.Topic(topic).ProduceAsync("1", "v", partition: 1);
+        await _setup.Client.CommitOffsetsAsync(_prefix + "billing", new Dictionary<TopicPartition, long> { [new(topic, 0)] = 0, [new(topic, 1)] = 0 });
+
+        // Each new member gets partition 1.
         for (int start = 0; start < 4; start++)
         {
             await _setup.JoinClassicAsync(_prefix + "billing", topic);

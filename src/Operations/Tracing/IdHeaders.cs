@@ -15,7 +15,8 @@ internal static class IdHeaders
     /// <summary>The id in a header; empty if it is another header, or if its value is malformed or a placeholder.</summary>
     public static ReadOnlySpan<byte> IdOf(ReadOnlySpan<byte> name, ReadOnlySpan<byte> value)
     {
-        if (name.Length > MaxNameLength)
+        // This runs for every header of a search, and the last letter excludes most names.
+        if (name.Length > MaxNameLength || name is not [.., (byte)'d' or (byte)'D' or (byte)'t' or (byte)'T' or (byte)'3'])
         {
             return [];
         }

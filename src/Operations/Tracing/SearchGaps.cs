@@ -34,7 +34,7 @@ public sealed class SearchGaps
     {
         null => $"{partition} cannot be read",
         { Error: ErrorCode.TopicAuthorizationFailed } => $"{partition.Topic} cannot be read: the user lacks the right Read on it",
-        { Error: ErrorCode.LeaderNotAvailable } or { UnreachableBroker: not null } => $"{partition} cannot be read: it has no running leader",
+        { Error: ErrorCode.LeaderNotAvailable } => $"{partition} cannot be read: it has no running leader",
         _ => $"{partition} cannot be read: {cause.Message}",
     });
 

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Text.Json;
 using Compat.Client.Producing;
+using Compat.Web.Tests.Console.Groups;
 using Compat.Wire;
 
 namespace Compat.Web.Tests.Console.Trace;
