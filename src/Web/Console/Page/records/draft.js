@@ -13,6 +13,7 @@ import { isScalar, spaced } from './text.js';
  * @property {string} [window] The window of the original key.
  * @property {string} [suffix] That window as hex digits.
  * @property {boolean} [isTouched]
+ * @property {boolean} [isFormChosen] The user has chosen the form, so text does not get the topic's schema.
  * @property {boolean} [isStored] The text began as stored bytes.
  * @property {string} [hiddenForm] With the form `null`, the form of the text that the field hides.
  * @property {boolean} [clearsToNull] Deleting all text gives null, and not an empty text.
@@ -206,7 +207,7 @@ export function bytesOf(draft, what) {
  */
 export const membersOf = (name, draft) => ({
     [name]: bytesOf(draft, name),
-    ...isEncoded(draft.form) && { [`${name}Format`]: draft.form },
+    ...(isEncoded(draft.form) || (draft.form === 'text' && draft.isFormChosen)) && { [`${name}Format`]: draft.form },
     ...draft.window && draft.suffix && { [`${name}Suffix`]: base64Of(draft.suffix) },
     ...usesSchema(draft.form) && draft.message && { [`${name}Message`]: draft.message },
     ...usesSchema(draft.form) && (draft.subject ? { [`${name}Subject`]: draft.subject } : { [`${name}SchemaId`]: draft.schemaId }),

@@ -155,7 +155,7 @@ function DraftField({ label, absent, subject, draft, onChange, ...rest }) {
     };
     const changeForm = (/** @type {{currentTarget: HTMLSelectElement}} */ { currentTarget: select }) => {
         const converted = withForm(draft, select.value);
-        if (converted) change({ ...converted, subject: draft.subject ?? (draft.schemaId ? undefined : subject) });
+        if (converted) change({ ...converted, isFormChosen: true, subject: draft.subject ?? (draft.schemaId ? undefined : subject) });
         else setRefusedForm({ label: select.selectedOptions[0].label });
     };
     const part = label.toLowerCase();
