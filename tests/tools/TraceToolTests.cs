@@ -148,10 +148,10 @@ public sealed class TraceToolTests(SharedKafka shared) : IAsyncDisposable
     {
         string topic = _prefix + "a";
         await shared.Kafka.CreateTopicAsync(topic, partitions: 2);
+        await _setup.Client.CommitOffsetsAsync(_prefix + "billing", new Dictionary<TopicPartition, long> { [new(topic, 0)] = 0, [new(topic, 1)] = 0 });
         await shared.Kafka.Topic(topic).ProduceAsync("1", "v", partition: 0);
         await shared.Kafka.Topic(topic).ProduceAsync("poison", "v", partition: 1);
         await shared.Kafka.Topic(topic).ProduceAsync("1", "v", partition: 1);
-        await _setup.Client.CommitOffsetsAsync(_prefix + "billing", new Dictionary<TopicPartition, long> { [new(topic, 0)] = 0, [new(topic, 1)] = 0 });
 
         // Each new member gets partition 1.
         for (int start = 0; start < 4; start++)
