@@ -42,7 +42,7 @@ internal static class Layers
         ["Operations"] = ["Seeding", "Tools", "Web"],
         ["Log"] = ["Replication", "Coordination", "Brokers", "Testing"],
         ["Replication"] = ["Brokers"],
-        ["Coordination"] = ["Brokers"],
+        ["Coordination"] = ["Brokers", "Testing", "Server"],
         ["Brokers"] = ["Seeding", "Testing", "Server"],
         ["Web"] = ["Server"],
         ["Testing"] = ["Checking", "Server"],

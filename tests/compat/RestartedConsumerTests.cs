@@ -26,7 +26,7 @@ public sealed class RestartedConsumerTests(ProxiedBroker broker) : IClassFixture
 
         // The successor's process is ready first, so that the time does not include the start of its runtime.
         await using ClientProcess successor = await StartAsync(name);
-        await Task.Delay(TimeSpan.FromMilliseconds(random.Next(HeartbeatMs)), TimeProvider.System, TestContext.Current.CancellationToken);
+        await PassRequestsAsync(random.Next(8));
         current.Crash();
         await current.DisposeAsync();
         long start = TimeProvider.System.GetTimestamp();
@@ -49,7 +49,7 @@ public sealed class RestartedConsumerTests(ProxiedBroker broker) : IClassFixture
         await Reference.ProduceAsync(broker.DirectBootstrap, topic, ["a", "b"], 2);
         await Wait.UntilAsync(() => live.Records.Count == 2, () => $"the member reads; {live.Evidence}");
         await using ClientProcess newcomer = await StartAsync(name);
-        await Task.Delay(TimeSpan.FromMilliseconds(random.Next(2 * HeartbeatMs)), TimeProvider.System, TestContext.Current.CancellationToken);
+        await PassRequestsAsync(random.Next(15));
 
         broker.Proxy.CutAll();
         await JoinAsync(newcomer, topic);
@@ -63,6 +63,14 @@ public sealed class RestartedConsumerTests(ProxiedBroker broker) : IClassFixture
 
     private static Task AwaitPartitionsAsync(ClientProcess client) =>
         Wait.UntilAsync(() => client.Owned.Count > 0, () => $"the member gets partitions; {client.Evidence}");
+
+    /// <summary>An idle member sends about seven requests in a heartbeat interval, so a number of them selects a moment in it.</summary>
+    private async Task PassRequestsAsync(int count)
+    {
+        int seen = 0;
+        broker.Proxy.Observer = _ => Interlocked.Increment(ref seen);
+        await Wait.UntilAsync(() => Volatile.Read(ref seen) >= count, () => $"the member sends {count} requests");
+    }
 
     private async Task<string> CreateTopicAsync()
     {

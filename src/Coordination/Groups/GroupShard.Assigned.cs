@@ -60,6 +60,11 @@ internal sealed partial class GroupShard
 
         ConsumerGroupHeartbeatResponse response = ((ConsumerGroup)_groups[request.GroupId]).Heartbeat(call, turn);
         NoteHeartbeat(request.GroupId, request.MemberId, request.MemberEpoch, response.HeartbeatIntervalMs, call.Context, turn);
+        if (IsIdleSuccessor(request.GroupId, call.Context))
+        {
+            response.HeartbeatIntervalMs = Math.Min(response.HeartbeatIntervalMs, SuccessorIntervalMs);
+        }
+
         return response;
     }
 

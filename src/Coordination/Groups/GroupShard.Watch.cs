@@ -8,6 +8,8 @@ namespace Compat.Coordination.Groups;
 /// <summary>The members' connections, which let a restarted consumer replace its killed predecessor.</summary>
 internal sealed partial class GroupShard
 {
+    private const int SuccessorIntervalMs = 1000;
+
     public static readonly Decision<GroupShard, MemberContact, MemberContact> ContactDecision = new(
         "member-contact", static (shard, contact, turn) => shard.NoteContact(contact, turn), static (contact, _) => contact);
 
@@ -39,6 +41,13 @@ internal sealed partial class GroupShard
         ContactKind kind = epoch == 0 ? ContactKind.Arrival : ContactKind.Heartbeat;
         NoteContact(new MemberContact(groupId, memberId, kind, context.Connection) { IntervalMs = intervalMs }, turn);
     }
+
+    /// <summary>
+    /// Whether a client without short intervals waits for the partitions of a killed member. It may take the interval as its timeout,
+    /// but has no partition to lose by that.
+    /// </summary>
+    private bool IsIdleSuccessor(string groupId, in GroupRequestContext context) =>
+        context is { AllowsHeldJoin: true, Connection.Assigned.Count: 0 } && _watches.GetValueOrDefault(groupId) is { AwaitsRemoval: true };
 
     private void WatchLoadedMembers(Turn turn)
     {

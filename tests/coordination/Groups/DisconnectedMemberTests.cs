@@ -202,6 +202,26 @@ public sealed class DisconnectedMemberTests : IDisposable
         Assert.Equal(2, await CountMembersAfterAsync(2 * OverdueMs));
     }
 
+    [Fact]
+    public async Task A_replaced_member_cannot_commit()
+    {
+        ConsumerGroupHeartbeatResponse old = await BeatAsync("old", Open(), isHeld: false);
+        CloseAll();
+        await BeatAsync("new", Open(), isHeld: false);
+        await CountMembersAfterAsync(TimeoutMs + StepMs);
+        var request = new OffsetCommitRequest
+        {
+            GroupId = "g",
+            MemberId = "old",
+            GenerationIdOrMemberEpoch = old.MemberEpoch,
+            Topics = [new() { Name = "t", TopicId = CoordinatorFixture.TopicId, Partitions = [new() { CommittedOffset = 1 }] }],
+        };
+
+        OffsetCommitResponse response = await _fixture.Coordinator.CommitOffsetsAsync(request, ContextOf(Open(), 9));
+
+        Assert.Equal(ErrorCode.UnknownMemberId, response.Topics[0].Partitions[0].ErrorCode);
+    }
+
     public void Dispose() => _fixture.Dispose();
 
     private static GroupRequestContext ContextOf(Connection connection, short version) => CoordinatorFixture.Context(version) with { Connection = connection };

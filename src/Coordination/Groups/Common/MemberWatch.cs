@@ -39,6 +39,9 @@ internal sealed class MemberWatch
         _check = new CallbackTimer(Check);
     }
 
+    /// <summary>Whether the last check has found a member that is about to be removed.</summary>
+    public bool AwaitsRemoval { get; private set; }
+
     public IEnumerable<Reply> Waiting => _held.Select(held => held.Reply);
 
     /// <summary>Adds a member from the log.</summary>
@@ -101,7 +104,7 @@ internal sealed class MemberWatch
     private void Check(Turn turn)
     {
         bool isWatching = turn.UptimeMs < _watchUntilMs;
-        bool awaitsRemoval = false;
+        AwaitsRemoval = false;
         foreach ((string memberId, MemberPresence presence) in _members.ToArray())
         {
             if (_findGroup() is not { } group || !group.HasDynamicMember(memberId))
@@ -110,11 +113,11 @@ internal sealed class MemberWatch
             }
             else if (isWatching && presence.IsDisconnected && _succession.SeesAllBrokers())
             {
-                awaitsRemoval |= RemoveIfGone(group, memberId, presence, turn);
+                AwaitsRemoval |= RemoveIfGone(group, memberId, presence, turn);
             }
         }
 
-        if (_held.Count > 0 && !awaitsRemoval && turn.UptimeMs >= _holdUntilMs)
+        if (_held.Count > 0 && !AwaitsRemoval && turn.UptimeMs >= _holdUntilMs)
         {
             _admit(_held, turn);
             _held.Clear();
@@ -129,7 +132,7 @@ internal sealed class MemberWatch
         EnsureCheckWithin(isWatching ? CheckIntervalMs : WatchMs, turn);
     }
 
-    /// <summary>Returns whether the member stays for now, although it shows no sign of life.</summary>
+    /// <summary>Returns whether the member shows no sign of life, but its removal is not due yet.</summary>
     private bool RemoveIfGone(Group group, string memberId, MemberPresence presence, Turn turn)
     {
         ConnectionIndex connections = _succession.Connections.Read(_succession.Time);

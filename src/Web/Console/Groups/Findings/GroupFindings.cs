@@ -146,7 +146,7 @@ internal sealed class GroupFindings
     private StuckRecord ToStuckRecord(CrashLoop loop) => new(loop.Partition.Topic, loop.Partition.Partition, loop.Offset, SkipOf(loop));
 
     private StuckRecord ToStuckRecord(Stall stall) =>
-        new(stall.Partition.Topic, stall.Partition.Partition, stall.Offset,  SkipOf(stall));
+        new(stall.Partition.Topic, stall.Partition.Partition, stall.Offset, SkipOf(stall));
 
     private ProblemAction? SkipOf(CrashLoop loop) => SkipOf(loop.Partition, loop.Offset);
 
