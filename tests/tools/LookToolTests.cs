@@ -1,5 +1,7 @@
 using System.Text.Json;
 using System.Text.RegularExpressions;
+using Compat.Client.Admin;
+using Compat.Wire;
 using static Compat.Tools.Tests.GroupSetup;
 
 namespace Compat.Tools.Tests;
@@ -47,6 +49,9 @@ public sealed class LookToolTests(SharedKafka shared) : IAsyncDisposable
         string topic = await _setup.TopicAsync();
         string group = await _setup.IdleGroupAsync(topic);
         string other = await _setup.IdleGroupAsync(topic);
+
+        // A record is named for a skip only if no other one waits.
+        await _setup.Client.CommitOffsetsAsync(group, new Dictionary<TopicPartition, long> { [new(topic, 1)] = 4 });
         await shared.Kafka.Topic(topic).ProduceAsync(null, "v", partition: 1);
         for (int start = 0; start < 4; start++)
         {
@@ -60,8 +65,8 @@ public sealed class LookToolTests(SharedKafka shared) : IAsyncDisposable
             return text.Contains("OUTAGE", StringComparison.Ordinal);
         });
 
-        Assert.Matches($"OUTAGE: {group}: app stopped 3 times .* {topic} 1@3", text);
-        string skip = $"--group {group} --reset-offsets --topic {topic}:1 --to-offset 4 --execute";
+        Assert.Matches($"OUTAGE: {group}: app stopped 3 times .* {topic} 1@4", text);
+        string skip = $"--group {group} --reset-offsets --topic {topic}:1 --to-offset 5 --execute";
         Assert.Contains($"run: compat consumer-groups --bootstrap-server {shared.Address} {skip}\n", text);
         Assert.DoesNotContain("OUTAGE", (await shared.RunAsync("look", other)).Succeeded());
         using var json = JsonDocument.Parse((await shared.RunAsync("look", topic, "--output", "json")).Succeeded());

@@ -104,6 +104,7 @@ public sealed class SecuredClusterTests : IDisposable
             security.protocol=SASL_SSL
             sasl.mechanism={mechanism}
             sasl.jaas.config=org.apache.kafka.common.security.{module} required username="{user}" password="{user}-secret";
+            socket.connection.setup.timeout.ms=60000
             ssl.truststore.type=PEM
             ssl.truststore.location={authority.Replace('\\', '/')}
             """);

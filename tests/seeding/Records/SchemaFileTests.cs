@@ -93,7 +93,7 @@ public sealed class SchemaFileTests : IDisposable
     [InlineData("item.avsc", """{"type":"record","name":"shop.Item","fields":[{"name":"o","type":"Order"}]}""", "cycle")]
     [InlineData("orders-value.avsc", "\"int\"", "also the schema of orders-value")]
     [InlineData("users.schema.json", """{"title":"User",}""", "users.schema.json: .*line 1, column 17.*comma")]
-    [InlineData("users.schema.json", "// See: {\"a\":1}\n{}", "users.schema.json: .*not valid JSON at line 1")]
+    [InlineData("users.schema.json", "// See: {\"a\":1}\n{\"type\":\"object\"}", "users.schema.json: .*not valid JSON at line 1")]
     [InlineData("users.json", """{"$schema":"http://json-schema.org/schema#" "title":"User"}""", "users.json: .*not valid JSON")]
     [InlineData("users.json", """{"type":"record","name":"User","fields":[],}""", "users.json: .*not valid JSON.*comma")]
     [InlineData("seed.yaml", "files: { none.csv: }", "seed.yaml:1: there is no file")]

@@ -68,7 +68,7 @@ public class BrowserRulesTests
         }
 
         Assert.DoesNotContain(kafka.Log.Lines, line => line.Contains("is not for the console", StringComparison.Ordinal));
-        foreach (string path in (string[])["/health/ready", "/subjects", "/api/v2/topics", "/missing.js", "/README.md", "/..%2f..%2fWeb.csproj"])
+        foreach (string path in (string[])["/health/ready", "/subjects", "/v3/clusters", "/topics/missing", "/api/v2/topics", "/missing.js", "/README.md", "/..%2f..%2fWeb.csproj"])
         {
             Assert.Equal(HttpStatusCode.NotFound, (await kafka.Http.AskAsync("GET", path)).Status);
         }
