@@ -13,7 +13,7 @@ public class ConsoleTests
 
     // These take a third of the time, and mostly test appearance, keys and live updates.
     private static readonly string[] WeeklyNames =
-        [.. ((string[])["look", "record-edit-property", "records-live", "records-look", "search", "shell", "topics"]).Select(name => $"{name}.test.mjs")];
+        [.. ((string[])["look", "record-edit-property", "records-live", "records-look", "search", "sending", "shell", "topics"]).Select(name => $"{name}.test.mjs")];
 
     // xunit runs a theory's rows one after the other. The files mostly wait, so the first row starts them all, three at a time.
     private static readonly SemaphoreSlim Browsers = new(3);

@@ -103,7 +103,9 @@ export async function startBroker(scope, { settings = {}, args = [] } = {}) {
     const directory = mkdtempSync(join(tmpdir(), 'compat-console-'));
     // Inside a container, the default is to listen on all interfaces. `--secure` and `--brokers` choose their own listeners.
     const loopback = args.includes('--secure') || args.includes('--brokers') ? {} : { listeners: 'PLAINTEXT://127.0.0.1:0' };
-    const overrides = Object.entries({ ...loopback, 'log.dirs': directory, 'schema.registry.listeners': '', 'group.initial.rebalance.delay.ms': 0, ...settings })
+    // A killed member keeps its session, as in Kafka, so that a page can show it.
+    const groups = { 'group.initial.rebalance.delay.ms': 0, 'group.disconnected.member.timeout.ms': -1 };
+    const overrides = Object.entries({ ...loopback, 'log.dirs': directory, 'schema.registry.listeners': '', ...groups, ...settings })
         .flatMap(([name, value]) => ['--override', `${name}=${value}`]);
     const launch = (/** @type {string} */ port) => start({ after() {} }, BINARY, ['--port', port, ...overrides, ...args]);
     const listening = /\b(PLAINTEXT|SSL|SASL_[A-Z]+):\/\/([\w.-]*):([1-9]\d*)/;
